@@ -6,9 +6,9 @@
  * object and settings of both instances, and the engine adds the address of the one that was planned later.
  */
 import {
-  type ConflictIndex,
   createConflictIndex,
   enforcedSettings,
+  type ObjectConflictDetector,
   type PlanRequest,
   type PlanResponse,
   type Provider,
@@ -29,7 +29,7 @@ import { getPath } from "../src/values/walk.ts";
  */
 export function withConflictChecks(
   provider: Provider,
-  conflicts: ConflictIndex,
+  conflicts: ObjectConflictDetector,
   isActive: () => boolean = () => true,
 ): Provider {
   /** The aliases that hosts reported for their objects during the refresh, keyed by {@link hostObjectKey}. */

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
 import { withInternalErrorLogging } from "./internal-error-logging.ts";
-import type { Log } from "./log.ts";
+import type { LogWriter } from "./log.ts";
 import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
@@ -13,10 +13,10 @@ import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
 /** The dependencies of a connection. */
-export interface ConnectionOptions {
+export interface PluginConnectionOptions {
   /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */
   readonly openProvider: () => Provider | Promise<Provider>;
-  readonly log: Log;
+  readonly log: LogWriter;
   readonly faults?: UncaughtErrorGuard;
   /**
    * Called when the client requests that the process shut down. A client that attached to a running provider never
@@ -26,7 +26,7 @@ export interface ConnectionOptions {
 }
 
 /** A client's connection with its own gRPC server and provider. */
-export interface Connection {
+export interface PluginConnection {
   /** Stops the calls in progress and closes the provider. It may be called more than once. */
   close(): Promise<void>;
 }
@@ -35,7 +35,7 @@ export interface Connection {
 const closeTimeoutMs = 500;
 
 /** Starts to serve the plugin protocol on a socket. The caller has already authenticated the client. */
-export function openConnection(socket: Socket, options: ConnectionOptions): Connection {
+export function openConnection(socket: Socket, options: PluginConnectionOptions): PluginConnection {
   const { log, faults = createUncaughtErrorGuard(), onShutdown = () => undefined } = options;
   let context: Promise<RpcContext> | undefined;
   const open = (): Promise<RpcContext> => {

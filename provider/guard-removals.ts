@@ -9,7 +9,7 @@ import {
   describeDataLoss,
   isAliasOnlyChange,
   type ManagedObject,
-  ObjectClaims,
+  ManagedObjectRegistry,
   type PlanRequest,
   type PlanResponse,
   type Provider,
@@ -35,7 +35,7 @@ import { createMemberCheck } from "./member-check.ts";
  * that another resource instance still declares.
  */
 export function guardRemovals(provider: Provider): Provider {
-  let claims = new ObjectClaims();
+  let claims = new ManagedObjectRegistry();
   let checkMembers = createMemberCheck();
   const namesFromReads = new Map<string, RealNames>();
   const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
@@ -84,7 +84,7 @@ export function guardRemovals(provider: Provider): Provider {
     configure(config) {
       // The engine configures the provider at the start of each plan or apply phase, so discard the previous phase's
       // data.
-      claims = new ObjectClaims();
+      claims = new ManagedObjectRegistry();
       checkMembers = createMemberCheck();
       return provider.configure(config);
     },

@@ -21,7 +21,7 @@ export const protocolVersion = 6;
 const handshakeVersion = 1;
 
 /** The connection parameters that the engine passes in environment variables. */
-export interface Handshake {
+export interface PluginHandshake {
   /** The certificate that the client will present, or undefined if the client does not use TLS. */
   readonly clientCertificatePem: string | undefined;
   /** The directory in which the socket must be created, if the client specifies one. */
@@ -36,7 +36,7 @@ export interface Handshake {
 /**
  * Reads the handshake parameters from the environment. Returns undefined if the process was not started by an engine.
  */
-export function readHandshake(environment: NodeJS.ProcessEnv): Handshake | undefined {
+export function readHandshake(environment: NodeJS.ProcessEnv): PluginHandshake | undefined {
   if (environment[magicCookie.name] !== magicCookie.value) return undefined;
   const versions = (environment.PLUGIN_PROTOCOL_VERSIONS ?? "").split(",").map(Number);
   return {

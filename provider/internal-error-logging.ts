@@ -5,16 +5,16 @@
 import type { Provider } from "../src/core/index.ts";
 import type { Diagnostic } from "../src/diagnostics/diagnostic.ts";
 import { getStackTrace } from "../src/diagnostics/internal-error.ts";
-import type { Log } from "./log.ts";
+import type { LogWriter } from "./log.ts";
 
-interface WithDiagnostics {
+interface ResponseWithDiagnostics {
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /** Wraps a provider so that every internal error in its diagnostics is logged with its stack trace. */
-export function withInternalErrorLogging(provider: Provider, log: Log): Provider {
+export function withInternalErrorLogging(provider: Provider, log: LogWriter): Provider {
   const logging =
-    <Arguments extends readonly unknown[], Response extends WithDiagnostics>(
+    <Arguments extends readonly unknown[], Response extends ResponseWithDiagnostics>(
       name: string,
       call: (...request: Arguments) => Promise<Response>,
     ) =>

@@ -10,7 +10,7 @@ export type LogLevel = "trace" | "debug" | "info" | "warn" | "error";
  *
  * @param fields additional data. Never pass the value of a resource attribute, because it may be sensitive.
  */
-export type Log = (
+export type LogWriter = (
   level: LogLevel,
   message: string,
   fields?: Readonly<Record<string, string | number>>,
@@ -22,7 +22,7 @@ const levels: readonly LogLevel[] = ["trace", "debug", "info", "warn", "error"];
  * Creates a logger that omits entries below the level set in `TF_LOG_PROVIDER` or `TF_LOG`, which OpenTofu would
  * discard anyway. If neither variable is set, only warnings and errors are written.
  */
-export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) => void): Log {
+export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) => void): LogWriter {
   const minLevel = levels.indexOf(readLogLevel(environment));
   return (level, message, fields = {}) => {
     if (levels.indexOf(level) < minLevel) return;

@@ -7,7 +7,7 @@ import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
-import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";
+import { handshakeLine, type PluginHandshake, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
 import { createUncaughtErrorGuard } from "./uncaught-error-guard.ts";
@@ -83,7 +83,7 @@ export async function runProviderProcess({
   }
 }
 
-function tlsOptions(handshake: Handshake, certificate: Certificate | undefined) {
+function tlsOptions(handshake: PluginHandshake, certificate: Certificate | undefined) {
   const { clientCertificatePem } = handshake;
   if (clientCertificatePem === undefined || certificate === undefined) return {};
   return { tls: { certificate, clientCertificatePem } };

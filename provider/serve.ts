@@ -11,10 +11,10 @@ import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
-import type { Connection, ConnectionOptions } from "./connection.ts";
+import type { PluginConnection, PluginConnectionOptions } from "./connection.ts";
 
 /** The options of {@link serve}. */
-export interface ServeOptions extends ConnectionOptions {
+export interface ProviderServerOptions extends PluginConnectionOptions {
   /** The path of the socket. Its directory must be inaccessible to other users. */
   readonly socketPath: string;
   /** The certificates for mutual TLS. Without them, the server accepts any client that can open the socket. */
@@ -32,9 +32,9 @@ export interface ProviderServer {
  *
  * @throws Error if the socket cannot be created or the TLS certificates are invalid
  */
-export async function serve(options: ServeOptions): Promise<ProviderServer> {
+export async function serve(options: ProviderServerOptions): Promise<ProviderServer> {
   const { tls, log } = options;
-  const connections = new Set<Promise<Connection>>();
+  const connections = new Set<Promise<PluginConnection>>();
   const accept = (socket: Socket): void => {
     socket.on("error", (error) => log("debug", "connection failed", { error: systemErrorText(error) }));
     // The gRPC and protobuf libraries load lazily so that they do not delay the handshake line.
@@ -69,7 +69,8 @@ export async function serve(options: ServeOptions): Promise<ProviderServer> {
   };
 }
 
-const closeConnection = async (connection: Promise<Connection>): Promise<void> => (await connection).close();
+const closeConnection = async (connection: Promise<PluginConnection>): Promise<void> =>
+  (await connection).close();
 
 /**
  * Creates a server that accepts only the client that presents exactly the announced certificate. TLS proves that the client has
@@ -79,7 +80,7 @@ const closeConnection = async (connection: Promise<Connection>): Promise<void> =
  * soon as a context has any authority, which takes over 20 ms at each start of the provider.
  */
 function createMutualTlsServer(
-  { certificate, clientCertificatePem }: NonNullable<ServeOptions["tls"]>,
+  { certificate, clientCertificatePem }: NonNullable<ProviderServerOptions["tls"]>,
   accept: (socket: Socket) => void,
 ): Server {
   const expected = new X509Certificate(clientCertificatePem).raw;

@@ -7,14 +7,14 @@ import type { Provider } from "../../src/core/index.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import {
+  DisplayableError,
   formatStackTrace,
   internalErrorDiagnostic,
-  PlainError,
 } from "../../src/diagnostics/internal-error.ts";
-import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
+import { createMethod, type GrpcMethod, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
-import type { Log } from "../log.ts";
+import type { LogWriter } from "../log.ts";
 import type { UncaughtErrorGuard } from "../uncaught-error-guard.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
@@ -22,7 +22,7 @@ import { WireValueError } from "../wire/values.ts";
 /** The provider and logger that all calls on one connection share. */
 export interface RpcContext {
   readonly provider: Provider;
-  readonly log: Log;
+  readonly log: LogWriter;
 }
 
 /** The implementation of one method of the service `tfplugin6.Provider`. */
@@ -39,10 +39,10 @@ export interface RpcHandler<Request extends DescMessage, Response extends DescMe
 export const rpc = <Request extends DescMessage, Response extends DescMessage>(
   method: MethodSchema<Request, Response>,
   handler: NoInfer<RpcHandler<Request, Response>>,
-): Method<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
+): GrpcMethod<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
 
 /** An RPC with any request and response type. */
-export type AnyRpc = Method<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
+export type AnyRpc = GrpcMethod<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
 
 /** Builds a response that contains only diagnostics. */
 export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
@@ -57,7 +57,7 @@ export async function handleRpc(
   call: AnyRpc,
   request: Uint8Array,
   open: () => Promise<RpcContext>,
-  { log, faults }: { readonly log: Log; readonly faults: UncaughtErrorGuard },
+  { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorGuard },
 ): Promise<Buffer> {
   const start = performance.now();
   const handle = async (): Promise<Buffer> =>
@@ -111,7 +111,7 @@ export const providerType = ({ provider }: RpcContext): Type => cachedSchemaType
  */
 export function resourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.resources.get(name);
-  if (schema === undefined) throw new PlainError(`unknown resource type "${name}"`);
+  if (schema === undefined) throw new DisplayableError(`unknown resource type "${name}"`);
   return cachedSchemaType(schema);
 }
 
@@ -122,6 +122,6 @@ export function resourceType(name: string, { provider }: RpcContext): Type {
  */
 export function dataSourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.dataSources.get(name);
-  if (schema === undefined) throw new PlainError(`unknown data source "${name}"`);
+  if (schema === undefined) throw new DisplayableError(`unknown data source "${name}"`);
   return cachedSchemaType(schema);
 }

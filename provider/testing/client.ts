@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import { type Certificate, selfSignedCertificate } from "../../src/platform/grpc/certificate.ts";
-import type { Method } from "../../src/platform/grpc/protobuf.ts";
+import type { GrpcMethod } from "../../src/platform/grpc/protobuf.ts";
 import { magicCookie } from "../handshake.ts";
 
 /** A running provider process and the client that is connected to it. */
@@ -21,7 +21,7 @@ export interface StartedProvider {
 
 export interface ProviderClient {
   call<Request extends DescMessage, Response extends DescMessage>(
-    rpc: Method<Request, Response>,
+    rpc: GrpcMethod<Request, Response>,
     request: NoInfer<MessageInitShape<Request>>,
   ): Promise<MessageShape<Response>>;
   /** Sends an encoded request and returns the encoded response. */

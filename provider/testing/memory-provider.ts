@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { PlanRequest, PlanResponse, Provider, ReadRequest } from "../../src/core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import type { Action } from "../../src/revision/decision.ts";
+import type { InstancePlanAction } from "../../src/revision/decision.ts";
 import { valuesEqual } from "../../src/values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../src/values/json/json.ts";
 import { at } from "../../src/values/path.ts";
@@ -61,7 +61,13 @@ const note: ResourceSchema = {
 };
 const noteType = schemaType(note);
 const typeName = "conn3x_note";
-const decision = (action: Action) => ({ action, reasons: [], edits: [], drift: [], requiresReplace: [] });
+const decision = (action: InstancePlanAction) => ({
+  action,
+  reasons: [],
+  edits: [],
+  drift: [],
+  requiresReplace: [],
+});
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const attribute = (object: Value, name: string): Value => {
   const found = (object.data as ReadonlyMap<string, Value>).get(name);

@@ -12,16 +12,16 @@ import {
   type Diagnostic as WireDiagnostic,
 } from "./tfplugin6.generated.ts";
 
-type SentListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason">) => void;
+type SentDiagnosticListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason">) => void;
 
-const sentListeners = new Set<SentListener>();
+const sentListeners = new Set<SentDiagnosticListener>();
 
 /**
  * Calls the listener with the code, the short reason and the exact text of each diagnostic that this process sends to an engine.
  *
  * @returns a function that removes the listener
  */
-export function onDiagnosticSent(listener: SentListener): () => void {
+export function onDiagnosticSent(listener: SentDiagnosticListener): () => void {
   sentListeners.add(listener);
   return () => void sentListeners.delete(listener);
 }

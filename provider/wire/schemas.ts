@@ -2,7 +2,7 @@
  * @module Converts schemas and function signatures to protocol messages.
  */
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { type ProviderParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
+import { type ProviderFunctionParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
 import { memoize } from "../../src/values/memoize.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
@@ -67,7 +67,7 @@ function toWireAttribute([name, attribute]: [string, AttributeSchema]) {
   };
 }
 
-const toWireParameter = ({ name, type, description }: ProviderParameter) => ({
+const toWireParameter = ({ name, type, description }: ProviderFunctionParameter) => ({
   name,
   type: toWireType(type),
   description,

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Plan, PlanPart } from "../engine/index.ts";
-import { type Analysis, mergeFindings } from "./finding.ts";
-import { AnalyzerInput, isQuotable, type PlanSource } from "./input/deployment.ts";
+import type { Plan, StreamedResourceChanges } from "../engine/index.ts";
+import { mergeFindings, type PlanAnalysisResult } from "./finding.ts";
+import { type AnalyzedConfiguration, AnalyzerInput, isQuotable } from "./input/deployment.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
 import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./selection.ts";
 import { type ActiveAnalyzer, type AnalysisSession, startSession, toFailureDiagnostic } from "./session.ts";
@@ -9,29 +9,29 @@ import { defaultTimeout } from "./settings.ts";
 import { waitWithTimeout } from "./timeouts.ts";
 
 /** The analyzers (policy checks) that were loaded for one plan or apply. */
-export interface Analyzers {
+export interface LoadedAnalyzerSet {
   /** The diagnostics for analyzers that failed to load. */
   readonly problems: readonly Diagnostic[];
   /**
    * Starts analyzing part of a plan while planning continues. The findings are included in the result of
    * {@link analyze}.
    */
-  onPlanned(part: PlanPart): void;
+  onPlanned(part: StreamedResourceChanges): void;
   /**
    * Analyzes the complete plan and returns the findings of all analyzers. Call this method only once.
    *
    * @param signal stops waiting for the analyzers when it is aborted
    */
-  analyze(plan: Plan, signal?: AbortSignal): Promise<Analysis>;
+  analyze(plan: Plan, signal?: AbortSignal): Promise<PlanAnalysisResult>;
   /** Stops the analyzer processes. It is safe to call this method more than once. */
   close(): Promise<void>;
 }
 
 /** Loads the analyzers that are declared in the configuration or named in `selection`. */
 export async function openAnalyzers(
-  source: PlanSource,
+  source: AnalyzedConfiguration,
   selection: AnalyzerSelection = { names: [] },
-): Promise<Analyzers> {
+): Promise<LoadedAnalyzerSet> {
   const choices = chooseAnalyzers(source.configuration.analyzers, selection);
   const abortControllers = choices.map(() => new AbortController());
   const results = await Promise.all(
@@ -68,12 +68,12 @@ export async function openAnalyzers(
 
 function createAnalysisMethods(
   opened: readonly ActiveAnalyzer[],
-  source: PlanSource,
-): Pick<Analyzers, "onPlanned" | "analyze"> {
+  source: AnalyzedConfiguration,
+): Pick<LoadedAnalyzerSet, "onPlanned" | "analyze"> {
   let started: { readonly input: AnalyzerInput; readonly sessions: readonly AnalysisSession[] } | undefined;
   // Analyzer settings can refer to input variables, so the sessions cannot start until the plan provides the variable
   // values. A saved plan carries the values that it was created with.
-  const start = (first: PlanPart) => {
+  const start = (first: StreamedResourceChanges) => {
     const input = new AnalyzerInput(source, first);
     return { input, sessions: opened.map((one) => startSession(one, input)) };
   };

@@ -4,8 +4,8 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { RuleDescription } from "./analyzer.ts";
-import type { Analysis } from "./finding.ts";
-import type { Deployment } from "./input/deployment.ts";
+import type { PlanAnalysisResult } from "./finding.ts";
+import type { AnalyzablePlan } from "./input/deployment.ts";
 import type { LoadedAnalyzer } from "./loaded-analyzer.ts";
 import type { SelectedAnalyzer } from "./selection.ts";
 import type { AnalyzerSettings } from "./settings.ts";
@@ -50,8 +50,8 @@ export const withDefaultSettingsRun = (analyzer: LoadedAnalyzer): LoadedAnalyzer
  */
 export function warnAboutIgnoredOverrides(
   { name, block }: SelectedAnalyzer,
-  { findings, problems }: Analysis,
-  { declarations }: Deployment,
+  { findings, problems }: PlanAnalysisResult,
+  { declarations }: AnalyzablePlan,
 ): readonly Diagnostic[] {
   const allowance = declarations.allowances.find(({ rule }) => findings.some((one) => one.rule.id === rule));
   const isConfigured =

@@ -30,7 +30,7 @@ export interface Finding {
 }
 
 /** The result of running analyzers on a plan. */
-export interface Analysis {
+export interface PlanAnalysisResult {
   readonly rules: readonly ActiveRule[];
   readonly findings: readonly Finding[];
   /**
@@ -40,14 +40,14 @@ export interface Analysis {
   readonly problems: readonly Diagnostic[];
 }
 
-export const createFailedAnalysis = (problems: readonly Diagnostic[]): Analysis => ({
+export const createFailedAnalysis = (problems: readonly Diagnostic[]): PlanAnalysisResult => ({
   rules: [],
   findings: [],
   problems,
 });
 
 /** Returns the findings that have not been waived through `allow_findings` or `exceptions`. */
-export const getUnallowedFindings = ({ findings }: Analysis): readonly Finding[] =>
+export const getUnallowedFindings = ({ findings }: PlanAnalysisResult): readonly Finding[] =>
   findings.filter(({ allowed }) => allowed === undefined);
 
 /** Merges findings that have the same rule, message and location, and sorts the result by file and position. */

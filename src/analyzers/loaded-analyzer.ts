@@ -46,7 +46,7 @@ export class AnalyzerError extends Error {
 }
 
 /** A single invocation of an analyzer rule's `analyze` or `analyzeResource` function. */
-interface RuleCall<Result> {
+interface RuleInvocation<Result> {
   run(): Result | undefined;
   /** Adds the rule ID to a violation. A missing address defaults to that of the resource being checked. */
   complete(violation: Violation): RuleViolation;
@@ -54,17 +54,17 @@ interface RuleCall<Result> {
   failure(reason: string): AnalyzerError;
 }
 
-export interface RuleReturning<Result> extends RuleDescription {
+export interface RuleWithResultType<Result> extends RuleDescription {
   analyze?(snapshot: Snapshot, settings: JsonObject): Result;
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Result;
 }
 
 /** Yields the `analyzeResource` and `analyze` invocations that an analysis request requires. */
 export function* listRuleCalls<Result>(
-  rules: readonly RuleReturning<Result>[],
+  rules: readonly RuleWithResultType<Result>[],
   { resources, snapshot, settings, rules: enabledRules }: AnalysisRequest,
-): Iterable<RuleCall<Result>> {
-  const call = (rule: string, run: () => Result | undefined, address?: string): RuleCall<Result> => ({
+): Iterable<RuleInvocation<Result>> {
+  const call = (rule: string, run: () => Result | undefined, address?: string): RuleInvocation<Result> => ({
     run,
     complete: (violation) => ({ ...(address !== undefined && { address }), ...violation, rule }),
     failure: (reason) =>

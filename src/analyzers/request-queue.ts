@@ -5,7 +5,7 @@
 import type { ResourceChange, Snapshot } from "./analyzer.ts";
 import type { AnalysisRequest, RuleViolation } from "./loaded-analyzer.ts";
 
-export interface RequestQueue {
+export interface AnalysisRequestQueue {
   /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */
   add(instances: readonly ResourceChange[]): void;
   /**
@@ -17,11 +17,11 @@ export interface RequestQueue {
   finish(snapshot: Snapshot): Promise<readonly RuleViolation[]>;
 }
 
-type SendRequest = (
+type AnalysisRequestSender = (
   input: Pick<AnalysisRequest, "resources" | "snapshot">,
 ) => Promise<readonly RuleViolation[]>;
 
-export function createRequestQueue(sendRequest: SendRequest): RequestQueue {
+export function createRequestQueue(sendRequest: AnalysisRequestSender): AnalysisRequestQueue {
   const responses: { resources: readonly ResourceChange[]; violations: readonly RuleViolation[] }[] = [];
   let pending = Promise.resolve();
   return {

@@ -7,7 +7,7 @@ import { isJsonObject } from "../values/json/json-tree.ts";
 import type { Json } from "./analyzer.ts";
 import { asPlainString } from "./input/redact.ts";
 
-export interface FoundSecret {
+export interface DetectedSecret {
   readonly path: readonly (string | number)[];
   /** A description of the type of secret, such as `a private key`. */
   readonly description: string;
@@ -73,10 +73,10 @@ const isHarmlessValue = (text: string): boolean =>
   /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|…|\$[{(]/.test(text);
 
 /** Memoizes the secret search for each string, because most strings are identical across hosts. */
-const searchCache = new Map<string, readonly Omit<FoundSecret, "path">[]>();
+const searchCache = new Map<string, readonly Omit<DetectedSecret, "path">[]>();
 const maxCacheEntries = 2000;
 
-function findSecretsInString(text: string): readonly Omit<FoundSecret, "path">[] {
+function findSecretsInString(text: string): readonly Omit<DetectedSecret, "path">[] {
   const known = searchCache.get(text);
   if (known !== undefined) return known;
   const found = patterns.flatMap(([description, pattern]) =>
@@ -97,9 +97,9 @@ function findSecretsInString(text: string): readonly Omit<FoundSecret, "path">[]
  */
 export function findSecrets(
   json: Json | undefined,
-  path: FoundSecret["path"] = [],
+  path: DetectedSecret["path"] = [],
   name = path.at(-1),
-): readonly FoundSecret[] {
+): readonly DetectedSecret[] {
   if (Array.isArray(json)) return json.flatMap((item, index) => findSecrets(item, [...path, index]));
   // Steps such as `ini` have separate `key` and `value` settings. Use `key` as the name of the value, so that
   // `key = "password"` identifies `value` as a secret.

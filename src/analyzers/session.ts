@@ -5,8 +5,8 @@ import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { ResourceChange, RuleDescription } from "./analyzer.ts";
 import { removeWeakeningSettings, warnAboutIgnoredOverrides, withDefaultSettingsRun } from "./enforcement.ts";
-import { type ActiveRule, type Analysis, createFailedAnalysis, type Finding } from "./finding.ts";
-import type { AnalyzerInput, Deployment } from "./input/deployment.ts";
+import { type ActiveRule, createFailedAnalysis, type Finding, type PlanAnalysisResult } from "./finding.ts";
+import type { AnalyzablePlan, AnalyzerInput } from "./input/deployment.ts";
 import { AnalyzerError, type LoadedAnalyzer, type RuleViolation } from "./loaded-analyzer.ts";
 import { checkViolations } from "./loaders/validation.ts";
 import { createRequestQueue } from "./request-queue.ts";
@@ -20,7 +20,7 @@ export type ActiveAnalyzer = SelectedAnalyzer & { readonly analyzer: LoadedAnaly
 export interface AnalysisSession {
   /** Queues instances for analysis while planning is still in progress. */
   add(instances: readonly ResourceChange[]): void;
-  finish(deployment: Deployment, signal?: AbortSignal): Promise<Analysis>;
+  finish(deployment: AnalyzablePlan, signal?: AbortSignal): Promise<PlanAnalysisResult>;
 }
 
 export function startSession(opened: ActiveAnalyzer, { mode, evaluate }: AnalyzerInput): AnalysisSession {
@@ -81,7 +81,7 @@ function startConfiguredSession(
       timeout,
     ),
   );
-  const analyzeDeployment = async (deployment: Deployment): Promise<Analysis> => {
+  const analyzeDeployment = async (deployment: AnalyzablePlan): Promise<PlanAnalysisResult> => {
     const violations = await requests.finish(isWhole ? deployment.document() : deployment.snapshot);
     checkViolations(violations, analyzer.rules, deployment.instances);
     const findings = violations.flatMap((violation) => {
@@ -105,7 +105,7 @@ function createFinding(
   { rule: id, message, address, path = [], undecided = false }: RuleViolation,
   rule: ActiveRule,
   settings: AnalyzerSettings,
-  { declarations, instances, hide }: Deployment,
+  { declarations, instances, hide }: AnalyzablePlan,
 ): Finding {
   const declared = address === undefined ? undefined : declarations.of(address);
   const exception = Object.entries(settings.exceptions[id] ?? {}).find(
@@ -133,7 +133,7 @@ const isWithin = (address: string, parentAddress: string): boolean =>
 
 function warnAboutUnknownRules(
   { name, analyzer }: ActiveAnalyzer,
-  { declarations }: Deployment,
+  { declarations }: AnalyzablePlan,
 ): readonly Diagnostic[] {
   const known = analyzer.rules.map(({ id }) => `${name}/${id}`);
   return declarations.allowances
@@ -145,7 +145,11 @@ function warnAboutUnknownRules(
     );
 }
 
-function reportRunFailure(choice: SelectedAnalyzer, error: unknown, { hide }: Deployment): Analysis {
+function reportRunFailure(
+  choice: SelectedAnalyzer,
+  error: unknown,
+  { hide }: AnalyzablePlan,
+): PlanAnalysisResult {
   const problem = toFailureDiagnostic(choice, "run", error);
   return createFailedAnalysis([{ ...problem, detail: hide(problem.detail) }]);
 }

@@ -1,5 +1,5 @@
 /** @module Declares the `conn3x circuits` subcommands, which list, show and copy the ready-made circuits. */
-import { type Command, command } from "./command.ts";
+import { type CommandDefinition, command } from "./command.ts";
 
 const nameArgument = {
   name: "NAME",
@@ -7,7 +7,7 @@ const nameArgument = {
   required: true,
 };
 
-export const circuitsCommands: readonly Command[] = [
+export const circuitsCommands: readonly CommandDefinition[] = [
   command({
     name: "circuits list",
     summary: "List the ready-made circuits",

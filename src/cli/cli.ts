@@ -9,7 +9,7 @@ import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
 import { type ParsedCommandLine, parseCommandLine } from "./command-line/command-line.ts";
 import { checkEnvironmentArguments } from "./command-line/environment-arguments.ts";
-import type { Options } from "./command-line/option.ts";
+import type { ParsedOptions } from "./command-line/option.ts";
 import type { EngineOption, GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
 import { checkDirectoryChange, confineCommand } from "./confinement.ts";
@@ -44,7 +44,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     return parsed.isRequested ? 0 : 1;
   }
   const { command, options, args } = parsed;
-  const globals: Options<GlobalOption> = options;
+  const globals: ParsedOptions<GlobalOption> = options;
   const directory = globals.value("chdir");
   const unsafe = directory === undefined ? undefined : checkDirectoryChange(directory, options);
   if (unsafe !== undefined) {

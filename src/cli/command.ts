@@ -1,6 +1,12 @@
 /** @module Defines the types for declaring and implementing a command. */
 import type { Engine } from "../engine/index.ts";
-import type { FlagSpec, ListSpec, OptionSpec, Options, ValueSpec } from "./command-line/option.ts";
+import type {
+  BooleanOptionSpec,
+  OptionSpec,
+  ParsedOptions,
+  RepeatableOptionSpec,
+  SingleValueOptionSpec,
+} from "./command-line/option.ts";
 import type { GlobalOption } from "./command-line/shared-options.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
@@ -14,19 +20,19 @@ export type ExitCode = 0 | 1 | 2 | 3;
  * The inputs and services that a command receives.
  * @typeParam Spec the options that the command may read
  */
-export interface Context<Spec extends OptionSpec = never> {
+export interface CommandContext<Spec extends OptionSpec = never> {
   readonly terminal: Terminal;
-  readonly options: Options<Spec>;
+  readonly options: ParsedOptions<Spec>;
   /** The positional arguments in command-line order. */
   readonly args: readonly string[];
   /** The selected engine. Commands without the `-engine` option use the embedded engine. */
   readonly engine: Engine;
-  readonly cli: Cli;
+  readonly cli: CommandDispatcher;
 }
 
 /** The interface through which a command can list or run other commands. */
-export interface Cli {
-  readonly commandSet: CommandSet;
+export interface CommandDispatcher {
+  readonly commandSet: CommandRegistry;
   /** Runs another command line in this process. `argv` excludes the name of the program. */
   run(argv: readonly string[]): Promise<ExitCode>;
 }
@@ -46,7 +52,7 @@ export interface ArgumentSpec {
 }
 
 /** The declaration of a command, from which the parser, the help and the reference pages are generated. */
-export interface Command {
+export interface CommandDefinition {
   /** The command name. The name of a subcommand includes its group, as in `state list`. */
   readonly name: string;
   /** A one-line summary for the list of commands. */
@@ -58,29 +64,29 @@ export interface Command {
   /** Whether the command runs without a configuration and therefore needs no plug-ins. Defaults to false. */
   readonly isWithoutConfiguration?: boolean;
   /** Imports the implementation of the command. It is called only for the selected command. */
-  readonly load: () => Promise<(context: Context<OptionSpec>) => Promise<ExitCode>>;
+  readonly load: () => Promise<(context: CommandContext<OptionSpec>) => Promise<ExitCode>>;
 }
 
 /** Reduces an option declaration to its kind and name. The result is `never` if the name is not a literal type. */
-type DeclaredOption<Spec extends OptionSpec> = string extends Spec["name"]
+type OptionKindAndName<Spec extends OptionSpec> = string extends Spec["name"]
   ? never
-  : Spec extends FlagSpec<infer Name>
-    ? FlagSpec<Name>
-    : Spec extends ValueSpec<infer Name>
-      ? ValueSpec<Name>
-      : Spec extends ListSpec<infer Name>
-        ? ListSpec<Name>
+  : Spec extends BooleanOptionSpec<infer Name>
+    ? BooleanOptionSpec<Name>
+    : Spec extends SingleValueOptionSpec<infer Name>
+      ? SingleValueOptionSpec<Name>
+      : Spec extends RepeatableOptionSpec<infer Name>
+        ? RepeatableOptionSpec<Name>
         : never;
 
 /** Declares a command and checks at compile time that its implementation reads only the declared options. */
 export const command = <const Spec extends OptionSpec>(
-  declared: Omit<Command, "options" | "load"> & {
+  declared: Omit<CommandDefinition, "options" | "load"> & {
     readonly options: readonly Spec[];
     readonly load: () => Promise<
-      (context: Context<DeclaredOption<Spec> | GlobalOption>) => Promise<ExitCode>
+      (context: CommandContext<OptionKindAndName<Spec> | GlobalOption>) => Promise<ExitCode>
     >;
   },
-): Command => declared;
+): CommandDefinition => declared;
 
 /** A group of subcommands that share their first word, such as `state`. */
 export interface CommandGroup {
@@ -89,14 +95,14 @@ export interface CommandGroup {
 }
 
 /** All commands, command groups and global options of the CLI. */
-export interface CommandSet {
-  readonly commands: readonly Command[];
+export interface CommandRegistry {
+  readonly commands: readonly CommandDefinition[];
   readonly groups: readonly CommandGroup[];
   readonly globals: readonly OptionSpec[];
 }
 
 /** Returns the part of a usage line that follows the command name, such as `[options] ADDRESS [NAME...]`. */
-export function formatUsage({ args = [] }: Pick<Command, "args">): string {
+export function formatUsage({ args = [] }: Pick<CommandDefinition, "args">): string {
   const words = args.map(({ name, required = false, many = false }) => {
     const word = `${name}${many ? "..." : ""}`;
     return required ? word : `[${word}]`;

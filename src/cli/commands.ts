@@ -1,6 +1,6 @@
 /** @module Lists all commands in the order in which the help shows them. Their implementations are loaded on demand. */
 import { circuitsCommands } from "./circuits-commands.ts";
-import { type Command, type CommandGroup, type CommandSet, command } from "./command.ts";
+import { type CommandDefinition, type CommandGroup, type CommandRegistry, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import { oneOf } from "./command-line/option.ts";
 import {
@@ -23,7 +23,7 @@ import { instanceNameParser } from "./state/instance-name.ts";
 import { stateCommands } from "./state/state-commands.ts";
 
 /** The commands that process the configuration without connecting to hosts. */
-const configurationCommands: readonly Command[] = [
+const configurationCommands: readonly CommandDefinition[] = [
   command({
     name: "init",
     summary: "Prepare the working directory, or create an example configuration",
@@ -126,7 +126,7 @@ const configurationCommands: readonly Command[] = [
 ];
 
 /** The commands that inspect or modify the state. The `graph` command is also listed here. */
-const stateAccessCommands: readonly Command[] = [
+const stateAccessCommands: readonly CommandDefinition[] = [
   command({
     name: "show",
     summary: "Show the state or a saved plan",
@@ -222,7 +222,7 @@ const stateAccessCommands: readonly Command[] = [
   }),
 ];
 
-const otherCommands: readonly Command[] = [
+const otherCommands: readonly CommandDefinition[] = [
   command({
     name: "kinds",
     summary: "List the step and handler kinds, or show the reference for one kind",
@@ -285,7 +285,7 @@ const groups: readonly CommandGroup[] = [
 ];
 
 /** The complete set of `conn3x` commands and global options. */
-export const commandSet: CommandSet = {
+export const commandSet: CommandRegistry = {
   commands: [
     ...configurationCommands,
     ...hostCommands,

@@ -5,13 +5,18 @@
 import { dirname, join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
-import { type Access, confineFiles, grantAccess, isBoundaryError } from "../platform/files/boundary.ts";
+import {
+  confineFiles,
+  type FileAccessMode,
+  grantAccess,
+  isBoundaryError,
+} from "../platform/files/boundary.ts";
 import { findWorkingTree, isProtected } from "../platform/files/checkout.ts";
 import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
-import type { Command } from "./command.ts";
+import type { CommandDefinition } from "./command.ts";
 import { getSelectedAnalyzers } from "./command-line/analyzer-options.ts";
-import type { OptionSpec, Options } from "./command-line/option.ts";
+import type { OptionSpec, ParsedOptions } from "./command-line/option.ts";
 import { getNoExecFlag } from "./programs.ts";
 
 /**
@@ -36,7 +41,11 @@ const untrustedCommands = [
 ];
 
 /** A path on the command line or in the environment, and how the command uses it. */
-type NamedPath = readonly [path: string | undefined, access: Access, extent: "file" | "directory"];
+type CommandPathArgument = readonly [
+  path: string | undefined,
+  access: FileAccessMode,
+  extent: "file" | "directory",
+];
 
 /**
  * Checks that `-chdir` does not follow a symbolic link out of the checkout. A malicious repository could use such a
@@ -45,7 +54,7 @@ type NamedPath = readonly [path: string | undefined, access: Access, extent: "fi
  */
 export function checkDirectoryChange(
   directory: string,
-  options: Options<OptionSpec>,
+  options: ParsedOptions<OptionSpec>,
 ): Diagnostic | undefined {
   const start = process.cwd();
   try {
@@ -74,8 +83,8 @@ export function checkDirectoryChange(
  * @returns an error if the command, an option or a path is not allowed
  */
 export function confineCommand(
-  { name }: Command,
-  options: Options<OptionSpec>,
+  { name }: CommandDefinition,
+  options: ParsedOptions<OptionSpec>,
   args: readonly string[],
 ): Diagnostic | undefined {
   const isUntrusted = options.flag("untrusted");
@@ -97,7 +106,7 @@ export function confineCommand(
   return undefined;
 }
 
-function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diagnostic | undefined {
+function checkUntrustedCommand(name: string, options: ParsedOptions<OptionSpec>): Diagnostic | undefined {
   if (!untrustedCommands.includes(name))
     return errorDiagnostic(
       "untrusted-command",
@@ -118,9 +127,9 @@ function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diag
  */
 function listNamedPaths(
   command: string,
-  options: Options<OptionSpec>,
+  options: ParsedOptions<OptionSpec>,
   args: readonly string[],
-): readonly NamedPath[] {
+): readonly CommandPathArgument[] {
   const declared = (name: string) => options.declaring<OptionSpec>(name);
   const value = (name: string) => declared(name)?.value(name);
   const { TF_DATA_DIR: dataDirectory } = process.env;
@@ -132,8 +141,8 @@ function listNamedPaths(
     dataDirectory && join(dataDirectory, "environment"),
   ];
   return [
-    ...read.map((path): NamedPath => [path, "read", "file"]),
-    ...["state", "findings", "plan-json"].map((name): NamedPath => [value(name), "write", "file"]),
+    ...read.map((path): CommandPathArgument => [path, "read", "file"]),
+    ...["state", "findings", "plan-json"].map((name): CommandPathArgument => [value(name), "write", "file"]),
     [value("out"), "write", command === "compile" ? "directory" : "file"],
     [value("log"), "write", "directory"],
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],

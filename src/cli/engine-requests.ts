@@ -3,14 +3,14 @@
  */
 import { hasErrors } from "../diagnostics/diagnostic.ts";
 import {
-  type Connect,
+  type HostConnectionOpener,
   type Project,
-  type SelectionNames,
+  type RunFilterOptions,
   type StateCommandResult,
   splitPatterns,
 } from "../engine/index.ts";
-import type { Context, ExitCode } from "./command.ts";
-import { type Options, parseDuration } from "./command-line/option.ts";
+import type { CommandContext, ExitCode } from "./command.ts";
+import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
 import type { LockOption, SelectionOption, StateOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { withSessions } from "./sessions.ts";
@@ -18,7 +18,7 @@ import type { Terminal } from "./terminal/terminal.ts";
 
 /** Builds the engine's `Project` from the loaded configuration and the `-state`, `-var` and `-var-file` options. */
 export const toProject = (
-  options: Options<StateOption>,
+  options: ParsedOptions<StateOption>,
   { configuration, variables }: Pick<ConfigurationWithVariables, "configuration" | "variables">,
 ): Project => ({
   configuration,
@@ -28,14 +28,14 @@ export const toProject = (
 });
 
 /** Returns `-lock-timeout` in milliseconds. The default is 0, which means that the command does not wait. */
-export const getLockTimeout = (options: Options<LockOption>): number =>
+export const getLockTimeout = (options: ParsedOptions<LockOption>): number =>
   parseDuration(options.value("lock-timeout") ?? "0s") ?? 0;
 
 /**
  * Collects the values of the targeting options, such as `-limit` and `-tags`. Options that the command does not support
  * are treated as unset.
  */
-export function getSelectionNames(options: Options<never>): SelectionNames {
+export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptions {
   const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>
     options.declaring<SelectionOption>(name)?.list(name) ?? [];
   return {
@@ -56,12 +56,12 @@ export function getSelectionNames(options: Options<never>): SelectionNames {
  * @param report receives warnings about the SSH settings
  */
 export const createConnector =
-  (terminal: Terminal, report: Terminal["report"] = terminal.report): Connect =>
+  (terminal: Terminal, report: Terminal["report"] = terminal.report): HostConnectionOpener =>
   (work) =>
     withSessions({ terminal, report }, work);
 
 /** Creates the request fields that all state operations share. */
-export const createStateRequest = ({ terminal, options }: Context<StateOption>) => ({
+export const createStateRequest = ({ terminal, options }: CommandContext<StateOption>) => ({
   statePath: options.value("state"),
   loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,
   connect: createConnector(terminal),

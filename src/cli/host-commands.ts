@@ -1,5 +1,5 @@
 /** @module Declares the commands that connect to hosts. */
-import { type Command, command } from "./command.ts";
+import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
   askBecomePass,
@@ -21,7 +21,7 @@ import {
 } from "./command-line/shared-options.ts";
 
 /** The commands that read or change hosts. */
-export const hostCommands: readonly Command[] = [
+export const hostCommands: readonly CommandDefinition[] = [
   command({
     name: "plan",
     summary: "Show the changes that an apply would make (dry run)",

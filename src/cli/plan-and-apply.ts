@@ -2,20 +2,20 @@
 
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { type Plan, planHasChanges } from "../engine/index.ts";
-import type { Context, ExitCode } from "./command.ts";
-import type { FlagSpec } from "./command-line/option.ts";
+import type { CommandContext, ExitCode } from "./command.ts";
+import type { BooleanOptionSpec } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
-import type { PlanModeOption, RunOption, SessionOption } from "./command-line/shared-options.ts";
+import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { wereAllHostsReachedByApply } from "./render/unread-hosts.ts";
 import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
 /** The wording of the prompt that requests approval for a plan. */
-export type PlanPrompt = Omit<ApprovalPrompt, "skipOption">;
+export type PlanApprovalPrompt = Omit<ApprovalPrompt, "skipOption">;
 
 /** Applies the saved plan at `path`. No approval is requested, because the plan was reviewed when it was created. */
 export async function applySavedPlan(
-  context: Context<RunOption | PlanModeOption>,
+  context: CommandContext<RunOption | PlanModeOption>,
   path: string,
 ): Promise<ExitCode> {
   const misplaced = checkSavedPlanOptions(context.options, path);
@@ -39,9 +39,9 @@ function applyWithoutPrompt(planned: PlannedRun): Promise<ExitCode> {
 
 /** Creates a plan in the given mode, prompts for approval unless `-auto-approve` is set, and applies the plan. */
 export async function planAndApply(
-  context: Context<SessionOption | FlagSpec<"refresh" | "auto-approve">>,
+  context: CommandContext<RunSessionOption | BooleanOptionSpec<"refresh" | "auto-approve">>,
   mode: Plan["mode"],
-  question: PlanPrompt,
+  question: PlanApprovalPrompt,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
   const approved = options.flag("auto-approve");

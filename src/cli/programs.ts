@@ -7,15 +7,15 @@
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { Engine } from "../engine/index.ts";
 import { disableProgramExecution } from "../platform/process/start.ts";
-import type { Command } from "./command.ts";
-import type { Options } from "./command-line/option.ts";
+import type { CommandDefinition } from "./command.ts";
+import type { ParsedOptions } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
 /** The commands that start local processes because their temporary host runs on the local machine. */
 const localHostCommands = ["demo"];
 
 /** Returns the command-line flag that forbids programs and plug-ins, or undefined if no such flag is set. */
-export function getNoExecFlag(options: Options<never>): "-untrusted" | "-no-exec" | undefined {
+export function getNoExecFlag(options: ParsedOptions<never>): "-untrusted" | "-no-exec" | undefined {
   if (options.declaring<GlobalOption>("untrusted")?.flag("untrusted")) return "-untrusted";
   return options.declaring<HostLogOption>("no-exec")?.flag("no-exec") ? "-no-exec" : undefined;
 }
@@ -26,8 +26,8 @@ export function getNoExecFlag(options: Options<never>): "-untrusted" | "-no-exec
  * @returns an error if `-no-exec` or `-untrusted` is combined with an external engine
  */
 export function limitPrograms(
-  { name }: Command,
-  options: Options<GlobalOption>,
+  { name }: CommandDefinition,
+  options: ParsedOptions<GlobalOption>,
   engine: Engine,
 ): Diagnostic | undefined {
   const { startsPrograms } = engine.capabilities;

@@ -6,27 +6,27 @@
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { Plan, PlanFile, PlanPart, Project, Run } from "../engine/index.ts";
+import type { Plan, PlanApplyRun, PlanFile, Project, StreamedResourceChanges } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
-import type { Context, ExitCode } from "./command.ts";
+import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
-import type { FlagSpec } from "./command-line/option.ts";
-import type { RunOption, SessionOption } from "./command-line/shared-options.ts";
+import type { BooleanOptionSpec } from "./command-line/option.ts";
+import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { preparePoolOptions, withSessions } from "./sessions.ts";
 import { withDocument } from "./terminal/document.ts";
 import { concealVariables } from "./terminal/host-log.ts";
-import type { Interrupts } from "./terminal/interrupts.ts";
-import { openView, type View } from "./terminal/view.ts";
+import type { InterruptController } from "./terminal/interrupts.ts";
+import { openView, type RunOutputView } from "./terminal/view.ts";
 
 /** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
 export interface PlannedRun {
-  readonly run: Run;
+  readonly run: PlanApplyRun;
   readonly plan: Plan;
   readonly configuration: Configuration;
-  readonly view: View;
-  readonly interrupts: Interrupts;
+  readonly view: RunOutputView;
+  readonly interrupts: InterruptController;
 }
 
 /** The settings that determine how a plan is created. */
@@ -39,21 +39,21 @@ export interface PlanSettings {
   /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
   /** Receives each resource as soon as it is planned, if the engine supports that. */
-  readonly onPlanned?: (part: PlanPart) => void;
+  readonly onPlanned?: (part: StreamedResourceChanges) => void;
 }
 
 /**
  * The options that all planning commands support. Targeting options such as `-limit` are not included, because some
  * commands lack them.
  */
-type PlanningOption = SessionOption | FlagSpec<"refresh">;
+type PlanningOption = RunSessionOption | BooleanOptionSpec<"refresh">;
 
 /**
  * Creates a plan, reports its diagnostics, and calls `callback` with the result. Returns 1 without calling `callback` if planning
  * fails.
  */
 export async function withPlan(
-  context: Context<PlanningOption>,
+  context: CommandContext<PlanningOption>,
   planning: PlanSettings,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -74,9 +74,9 @@ export async function withPlan(
 
 /** Loads the configuration and creates the plan. The analyzer code is imported only if analyzers are selected. */
 async function planWithAnalyzers(
-  context: Context<PlanningOption>,
+  context: CommandContext<PlanningOption>,
   planning: PlanSettings,
-  view: View,
+  view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { options, engine } = context;
@@ -97,10 +97,10 @@ async function planWithAnalyzers(
 }
 
 async function planWithSessions(
-  { options, engine }: Context<PlanningOption>,
+  { options, engine }: CommandContext<PlanningOption>,
   project: Project,
   { saved, ...planning }: PlanSettings,
-  view: View,
+  view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration, variables } = project;
@@ -134,7 +134,7 @@ async function planWithSessions(
 }
 
 async function handlePlanResult(
-  run: Run,
+  run: PlanApplyRun,
   context: Pick<PlannedRun, "configuration" | "view" | "interrupts">,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -158,7 +158,11 @@ const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
  * Calls `callback` and always closes the run afterwards. Returns 1 if closing fails, for example because the lock cannot be
  * released.
  */
-async function withRunCleanup(run: Run, view: View, callback: () => Promise<ExitCode>): Promise<ExitCode> {
+async function withRunCleanup(
+  run: PlanApplyRun,
+  view: RunOutputView,
+  callback: () => Promise<ExitCode>,
+): Promise<ExitCode> {
   let closeDiagnostics: readonly Diagnostic[] = [];
   let code: ExitCode;
   try {

@@ -2,21 +2,21 @@
 
 import { createProvider } from "../core/index.ts";
 import { type Diagnostic, type DiagnosticTitle, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import type { Connections, Project } from "../engine/index.ts";
+import type { HostConnections, Project } from "../engine/index.ts";
 import { createSessionPool, type LoginWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
-import type { Context } from "./command.ts";
+import type { CommandContext } from "./command.ts";
 import type { LoginOption } from "./command-line/shared-options.ts";
-import { type HostLog, isLogProblem, openHostLog } from "./terminal/host-log.ts";
-import { type Interrupts, listenForInterrupts } from "./terminal/interrupts.ts";
+import { type HostLoggingOptions, isLogProblem, openHostLog } from "./terminal/host-log.ts";
+import { type InterruptController, listenForInterrupts } from "./terminal/interrupts.ts";
 import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/secret-prompts.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 /** The connections of a command, with its interrupt handling. */
-export interface Sessions extends Connections {
-  readonly interrupts: Interrupts;
+export interface CommandSshSessions extends HostConnections {
+  readonly interrupts: InterruptController;
 }
 
-export interface SessionsOptions {
+export interface CommandSshSessionOptions {
   readonly terminal: Terminal;
   /** Receives warnings about the SSH settings. */
   report(diagnostics: readonly Diagnostic[]): void;
@@ -26,8 +26,8 @@ export interface SessionsOptions {
 
 /** Creates a session pool and a provider, calls `callback`, and closes both afterwards, even if `callback` throws. */
 export async function withSessions<T>(
-  { terminal, report, pool = {} }: SessionsOptions,
-  callback: (open: Sessions) => Promise<T>,
+  { terminal, report, pool = {} }: CommandSshSessionOptions,
+  callback: (open: CommandSshSessions) => Promise<T>,
 ): Promise<T> {
   const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
   const provider = createProvider({ sessions });
@@ -65,10 +65,10 @@ export async function withSessions<T>(
  * @returns the options, or an error for the caller to report if no password was entered or the log cannot be opened
  */
 export async function preparePoolOptions(
-  { options, terminal, engine }: Pick<Context<LoginOption>, "options" | "terminal" | "engine">,
+  { options, terminal, engine }: Pick<CommandContext<LoginOption>, "options" | "terminal" | "engine">,
   { configuration, variables }: Pick<Project, "configuration" | "variables">,
   report: (diagnostics: readonly Diagnostic[]) => void,
-): Promise<{ readonly pool: PromptedSecrets & HostLog } | { readonly problem: Diagnostic }> {
+): Promise<{ readonly pool: PromptedSecrets & HostLoggingOptions } | { readonly problem: Diagnostic }> {
   const secrets = await promptForSecrets(options);
   if (isPromptError(secrets)) return { problem: secrets };
   await engine.registerSecrets({ configuration, variables });

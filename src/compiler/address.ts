@@ -3,7 +3,7 @@
 import type { Expression } from "../lang/hcl/tree.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { literalString } from "./hosts/literal.ts";
-import type { Address } from "./model.ts";
+import type { ResourceOrModuleAddress } from "./model.ts";
 
 /** One segment of an address: a name and its optional instance key. */
 interface AddressSegment {
@@ -21,7 +21,7 @@ interface AddressSegment {
 export function parseAddress(
   expression: Expression,
   toKey: (key: Expression) => InstanceKey = literalInstanceKey,
-): Address | undefined {
+): ResourceOrModuleAddress | undefined {
   const parts = parseSegments(expression, toKey);
   if (parts === undefined) return undefined;
   const modules: AddressSegment[] = [];

@@ -14,13 +14,13 @@ export interface AnalyzerBlock {
 
 /** The details of a circuit, step, handler or module call that only analyzers need, such as `allow_findings`. */
 export interface AnalyzerAnnotations {
-  readonly allowances?: readonly Allowance[] | undefined;
+  readonly allowances?: readonly AllowedFinding[] | undefined;
   /** The unevaluated settings in the `ssh` block of the circuit, step or handler. */
   readonly writtenLogin?: ReadonlyMap<string, Expression> | undefined;
 }
 
 /** An entry of `allow_findings`. */
-export interface Allowance {
+export interface AllowedFinding {
   /** The rule ID, such as `security/world-writable`. */
   readonly rule: string;
   readonly reason: string;

@@ -3,7 +3,7 @@
  * hosts, the state or the network.
  */
 
-import type { Report } from "../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
@@ -11,7 +11,7 @@ import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
-import { type Cycles, findCycles } from "./check/cycles.ts";
+import { type DependencyCycles, findCycles } from "./check/cycles.ts";
 import { findInvalidInstanceReferences } from "./check/instance-references.ts";
 import { findMissingOutputs } from "./check/module-references.ts";
 import { checkMoved } from "./check/moved.ts";
@@ -23,12 +23,12 @@ import {
 } from "./check/references.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
-import { type Declarations, declareAll } from "./declare/declare-all.ts";
+import { type DirectoryDeclarations, declareAll } from "./declare/declare-all.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { buildAt } from "./lower/build.ts";
 import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
 import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
-import type { Backend, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
+import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/skipped-ranges.ts";
 
@@ -47,7 +47,10 @@ export interface CompileOptions {
 }
 
 /** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
-function selectBackend([first, second]: readonly Backend[], report: Report): Backend | undefined {
+function selectBackend(
+  [first, second]: readonly BackendBlock[],
+  report: DiagnosticCallback,
+): BackendBlock | undefined {
   if (second !== undefined)
     report(
       errorDiagnostic(
@@ -77,7 +80,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     ...sources.flatMap(({ body }) => findGaps(body)),
     ...[...modules.values()].flatMap((module) => module.gaps ?? []),
   ];
-  const add: Report = (diagnostic) => void diagnostics.push(diagnostic);
+  const add: DiagnosticCallback = (diagnostic) => void diagnostics.push(diagnostic);
   const report =
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   const found = declareAll(sources, { kinds: options.kinds, modules, report });
@@ -87,7 +90,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const logins = mergeCircuitLogins(circuits.flatMap((lowered) => lowered.logins));
   const declared = mergeDeclarations(found, circuits, files, report);
   const reported = new Set(diagnostics.map(positionKey));
-  const reportNew: Report = (problem) => {
+  const reportNew: DiagnosticCallback = (problem) => {
     if (!reported.has(positionKey(problem))) report(problem);
   };
   checkReferences(declared, skipped, options.kinds, { report, reportNew });
@@ -123,10 +126,10 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
  * kept.
  */
 function mergeDeclarations(
-  found: Declarations,
+  found: DirectoryDeclarations,
   circuits: readonly LoweredCircuit[],
   files: readonly SourceFile[],
-  report: Report,
+  report: DiagnosticCallback,
 ): DeclaredObjects {
   const all = [...circuits.flatMap((lowered) => lowered.resources), ...found.resources];
   const inOrder = sortBySourceOrder(all, files);
@@ -159,7 +162,7 @@ function checkReferences(
   declared: DeclaredObjects,
   skipped: SkippedDeclarations,
   kinds: KindRegistry,
-  { report, reportNew }: { readonly report: Report; readonly reportNew: Report },
+  { report, reportNew }: { readonly report: DiagnosticCallback; readonly reportNew: DiagnosticCallback },
 ): void {
   const expressions = collectAllExpressions(declared);
   findUndeclared(declared, expressions, skipped).forEach(reportNew);
@@ -173,8 +176,8 @@ function checkReferences(
 function suppressFollowUpErrors(
   { unclear }: ParsedSources,
   gaps: readonly SourceRange[],
-  report: Report,
-): Report {
+  report: DiagnosticCallback,
+): DiagnosticCallback {
   const isNearGap = createOverlapTest(gaps);
   return (diagnostic) => {
     const { range } = diagnostic;
@@ -187,19 +190,19 @@ function suppressFollowUpErrors(
  * error.
  */
 const suppressUnknownCircuits =
-  (report: Report): Report =>
+  (report: DiagnosticCallback): DiagnosticCallback =>
   (diagnostic) => {
     if (diagnostic.code !== "unknown-circuit") report(diagnostic);
   };
 
 /** Replaces the expression of a local value that is part of a cycle with an error placeholder. */
-const breakLocalCycle = (local: NamedExpression, { members }: Cycles): NamedExpression =>
+const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles): NamedExpression =>
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
 function compileCircuits(
-  { circuits: declared, variables, locals, skipped }: Declarations,
+  { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
   { kinds, isModule = false }: CompileOptions,
-  reportAll: Report,
+  reportAll: DiagnosticCallback,
 ): readonly LoweredCircuit[] {
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report);
@@ -218,7 +221,7 @@ function indexByName<T extends { readonly range: SourceRange }>(
   items: readonly T[],
   getName: (item: T) => string,
   category: string,
-  report: Report,
+  report: DiagnosticCallback,
 ): ReadonlyMap<string, T> {
   const found = new Map<string, T>();
   for (const item of items) {

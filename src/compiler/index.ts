@@ -6,22 +6,22 @@
 
 // The model of a compiled configuration, and the functions that load it.
 export type {
-  Address,
-  Allowance,
+  ResourceOrModuleAddress,
+  AllowedFinding,
   AnalyzerBlock,
-  Backend,
+  BackendBlock,
   Circuit,
-  Condition,
+  CustomCondition,
   Configuration,
-  Import,
+  ImportBlock,
   SkippedDeclarations,
   ModuleCall,
-  Moved,
+  MovedBlock,
   NamedExpression,
-  Output,
-  Removed,
+  OutputBlock,
+  RemovedBlock,
   Resource,
-  Variable,
+  VariableBlock,
 } from "./model.ts";
 export { loadConfiguration } from "./source/load.ts";
 export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
@@ -29,10 +29,10 @@ export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/mod
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl, providerSource } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
-export { collectConfigurations, type DirectoryOutputs, emitTree } from "./emit/tree.ts";
+export { collectConfigurations, type DirectoryGeneratedFiles, emitTree } from "./emit/tree.ts";
 export { readHeader, relocateHeaderSource } from "./outputs/header.ts";
 export { removeOrphanedOutputs } from "./outputs/orphaned-outputs.ts";
-export { type FileAction, type OutputPlan, planOutputs } from "./outputs/outputs.ts";
+export { type GeneratedFileAction, type GeneratedFileChanges, planOutputs } from "./outputs/outputs.ts";
 export { checkOutputs, writeOutputs } from "./outputs/write-outputs.ts";
 export { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./source/embedded-only.ts";
 

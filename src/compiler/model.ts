@@ -5,10 +5,10 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import type { Comment } from "../lang/hcl/parse/parse.ts";
-import type { Attribute, Block, Body, Expression } from "../lang/hcl/tree.ts";
-import type { Allowance, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
+import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/tree.ts";
+import type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
 
-export type { Allowance, AnalyzerAnnotations, AnalyzerBlock };
+export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };
 
 /** The compiled configuration of one directory, which is either the root module or a local child module. */
 export interface Configuration {
@@ -22,19 +22,19 @@ export interface Configuration {
    * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `unsupportedBlocks`.
    */
   readonly resources: readonly Resource[];
-  readonly variables: ReadonlyMap<string, Variable>;
+  readonly variables: ReadonlyMap<string, VariableBlock>;
   readonly locals: ReadonlyMap<string, NamedExpression>;
-  readonly outputs: ReadonlyMap<string, Output>;
+  readonly outputs: ReadonlyMap<string, OutputBlock>;
   /** The module calls, keyed by name. A module in a circuit is keyed by its compiled name, such as `web__nginx`. */
   readonly modules: ReadonlyMap<string, ModuleCall>;
   /** The moves from top-level `moved` blocks and from `moved` blocks in circuits. */
-  readonly moved: readonly Moved[];
-  readonly removed: readonly Removed[];
-  readonly imports: readonly Import[];
-  readonly checks: readonly Check[];
+  readonly moved: readonly MovedBlock[];
+  readonly removed: readonly RemovedBlock[];
+  readonly imports: readonly ImportBlock[];
+  readonly checks: readonly CheckBlock[];
   readonly analyzers: readonly AnalyzerBlock[];
   /** The backend that stores the state. If it is absent, the state is stored in a local file. */
-  readonly backend?: Backend | undefined;
+  readonly backend?: BackendBlock | undefined;
   /** The `provider "conn3x"` blocks, including the login secrets that circuits add to them. */
   readonly providers: readonly Block[];
   /** The login secrets that circuits add to the provider configuration, keyed by entry names such as `CIRCUIT/HOST`. */
@@ -63,7 +63,7 @@ export type SkippedBlockCategory = "variable" | "local" | "module" | "resource" 
 
 export interface ParsedFile {
   readonly file: SourceFile;
-  readonly body: Body;
+  readonly body: HclBody;
   readonly comments: readonly Comment[];
 }
 
@@ -81,15 +81,15 @@ export interface Circuit extends AnalyzerAnnotations {
   /** The addresses of the steps, modules and handlers in execution order, such as `conn3x_file.web__config`. */
   readonly sequence: readonly string[];
   /** The steps, in execution order. */
-  readonly steps: readonly CircuitMember[];
-  readonly handlers: readonly CircuitMember[];
+  readonly steps: readonly CompiledStepOrHandler[];
+  readonly handlers: readonly CompiledStepOrHandler[];
   /**
    * The address of the resource that gathers host facts (`conn3x_facts.web__facts`), or undefined if facts are not
    * used.
    */
   readonly facts: string | undefined;
   /** The moves declared in this circuit. {@link Configuration.moved} includes them as well. */
-  readonly moved: readonly Moved[];
+  readonly moved: readonly MovedBlock[];
   readonly rollout: Rollout | undefined;
   /**
    * The execution order. With `step` (the default), a step starts once the previous step has finished on every host.
@@ -120,7 +120,7 @@ export interface Rollout {
 }
 
 /** A step or handler of a compiled circuit. */
-export interface CircuitMember {
+export interface CompiledStepOrHandler {
   readonly name: string;
   /** The name of the kind, such as `file` for a step or `service` for a handler. */
   readonly kind: string;
@@ -130,10 +130,10 @@ export interface CircuitMember {
 }
 
 /** A `backend` block. The compiler accepts any type, because each engine supports different backends. */
-export interface Backend {
+export interface BackendBlock {
   /** The backend type, such as `http`. */
   readonly type: string;
-  readonly body: Body;
+  readonly body: HclBody;
   /** The range of the block header. */
   readonly range: SourceRange;
 }
@@ -151,7 +151,7 @@ export interface Resource {
   readonly forEach: Expression | undefined;
   readonly count: Expression | undefined;
   /** The arguments and nested blocks that the resource schema defines, without meta-arguments. */
-  readonly body: Body;
+  readonly body: HclBody;
   /**
    * The addresses in `depends_on`, such as `conn3x_file.web__a`. Implicit dependencies from expressions are not
    * included.
@@ -160,7 +160,7 @@ export interface Resource {
   /** The source range of each `depends_on` entry that the user wrote, keyed by address. */
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
   /** The body of the `lifecycle` block, if the resource has one. */
-  readonly lifecycle: Body | undefined;
+  readonly lifecycle: HclBody | undefined;
   /** The step or handler that the resource was compiled from, or undefined for a hand-written resource. */
   readonly origin: ResourceOrigin | undefined;
   /** The range for diagnostics about the whole resource. */
@@ -184,7 +184,7 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly runOnce?: boolean;
   /** The host that the step is delegated to: the name of a host in the circuit, or an object with login settings. */
   readonly runOn?: Expression | undefined;
-  readonly retries?: Retries | undefined;
+  readonly retries?: RetrySettings | undefined;
   /**
    * The `ignore_errors` expression, which decides whether later steps run after this step fails. The default is false.
    */
@@ -193,7 +193,7 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly tags?: readonly string[];
 }
 
-export interface Retries {
+export interface RetrySettings {
   /** The number of attempts, including the first. */
   readonly attempts: Expression | undefined;
   /** The time to wait between attempts, such as `"10s"`. */
@@ -216,12 +216,12 @@ export interface ModuleCall {
   /** The source range of each `depends_on` entry that the user wrote, keyed by address. */
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
   /** The block in a circuit that this call was compiled from. Absent for a module call outside a circuit. */
-  readonly member?: CallOrigin;
+  readonly member?: ModuleCallOrigin;
   readonly range: SourceRange;
 }
 
 /** The `module` block in a circuit that a call was compiled from. */
-export interface CallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
+export interface ModuleCallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
   readonly circuit: string;
   /** The module name as written in the circuit, such as `nginx`. */
   readonly name: string;
@@ -242,7 +242,7 @@ export interface CallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
 }
 
 /** The parsed address of a module, resource or instance, such as `module.a["x"].conn3x_file.web__config["web1"]`. */
-export interface Address {
+export interface ResourceOrModuleAddress {
   readonly modules: readonly { readonly name: string; readonly key: InstanceKey }[];
   /** The resource part of the address, or undefined if the address refers to a module. */
   readonly resource: { readonly type: string; readonly name: string; readonly key: InstanceKey } | undefined;
@@ -251,9 +251,9 @@ export interface Address {
 /** The `count` index or `for_each` key in an address. Undefined if the address has no key. */
 export type InstanceKey = string | number | undefined;
 
-export interface Moved {
-  readonly from: Address;
-  readonly to: Address;
+export interface MovedBlock {
+  readonly from: ResourceOrModuleAddress;
+  readonly to: ResourceOrModuleAddress;
   /**
    * The old and new name of a renamed host. If set, every instance on that host is moved, regardless of its `for_each`
    * key.
@@ -262,14 +262,14 @@ export interface Moved {
   readonly range: SourceRange;
 }
 
-export interface Removed {
-  readonly from: Address;
+export interface RemovedBlock {
+  readonly from: ResourceOrModuleAddress;
   /** Whether the objects are destroyed on their hosts. If false, they are only removed from the state. */
   readonly destroy: boolean;
   readonly range: SourceRange;
 }
 
-export interface Import {
+export interface ImportBlock {
   /** The target address. Its last key may be any expression. */
   readonly to: Expression;
   readonly id: Expression;
@@ -278,14 +278,14 @@ export interface Import {
 }
 
 /** A `check` block. Its assertions are evaluated last, and a failed assertion produces a warning. */
-export interface Check {
+export interface CheckBlock {
   readonly name: string;
-  readonly assertions: readonly Condition[];
+  readonly assertions: readonly CustomCondition[];
   readonly range: SourceRange;
 }
 
 /** A condition that must hold, with its error message. */
-export interface Condition {
+export interface CustomCondition {
   readonly condition: Expression;
   readonly message: Expression;
   readonly range: SourceRange;
@@ -297,7 +297,7 @@ export interface NamedExpression {
   readonly range: SourceRange;
 }
 
-export interface Variable {
+export interface VariableBlock {
   readonly name: string;
   /** The type constraint as written. Undefined means `any`. */
   readonly type: Expression | undefined;
@@ -307,11 +307,11 @@ export interface Variable {
   /** Whether the value is omitted from the state and from saved plans. */
   readonly ephemeral: boolean;
   readonly nullable: boolean;
-  readonly validations: readonly Condition[];
+  readonly validations: readonly CustomCondition[];
   readonly range: SourceRange;
 }
 
-export interface Output extends NamedExpression {
+export interface OutputBlock extends NamedExpression {
   readonly description: string;
   readonly sensitive: boolean;
   /** Whether the output may return ephemeral values. This is allowed only in child modules. */
@@ -319,5 +319,5 @@ export interface Output extends NamedExpression {
   /** The addresses listed in `depends_on`. Absent if the argument is not set. */
   readonly dependsOn?: readonly string[];
   /** The `precondition` blocks. Absent if the output has no preconditions. */
-  readonly preconditions?: readonly Condition[];
+  readonly preconditions?: readonly CustomCondition[];
 }

@@ -9,7 +9,7 @@ import type { Kind } from "../resources/framework/kind.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
-import type { WriteGuard } from "./apply/write-guard.ts";
+import type { HostWriteGuard } from "./apply/write-guard.ts";
 import type { WrittenObjects } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { type ProviderLogins, resolveConfiguredLogin } from "./hosts/configured-login.ts";
@@ -18,10 +18,10 @@ import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { CanonicalNames } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
-import type { SlowHasher } from "./stored/slow-hash.ts";
+import type { SecretHasher } from "./stored/slow-hash.ts";
 
 /** The state that all calls to one provider share. */
-export interface Context {
+export interface ProviderContext {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
@@ -42,10 +42,10 @@ export interface Context {
   readonly objects: WrittenObjects;
   /** The lock keys, usually file paths, of the objects that this run has updated or removed. */
   readonly changedLocks: Set<string | undefined>;
-  readonly writes: WriteGuard;
+  readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */
-  readonly hashes: SlowHasher;
+  readonly hashes: SecretHasher;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
   /** Generates a new revision of 16 hexadecimal characters. */
@@ -66,7 +66,7 @@ export const createProviderSettings = (
 ): ProviderSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
 /** An expected failure that ends the work on one instance. Its diagnostic is reported to the user unchanged. */
-export class Failure extends Error {
+export class InstanceFailure extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(diagnostic.summary);
   }
@@ -76,7 +76,7 @@ export class Failure extends Error {
  * Returns the session for a resource's `ssh` block, combined with the provider's login settings.
  * @throws Failure if the login settings are incomplete or unknown
  */
-export function getSession(context: Context, block: Value | undefined): Session {
+export function getSession(context: ProviderContext, block: Value | undefined): Session {
   const { sessions } = context.configured.now;
   const known = block && sessions.get(block);
   if (known !== undefined) return known;
@@ -85,7 +85,7 @@ export function getSession(context: Context, block: Value | undefined): Session 
   return session;
 }
 
-function resolveSession({ configured, sessions }: Context, block: Value | undefined): Session {
+function resolveSession({ configured, sessions }: ProviderContext, block: Value | undefined): Session {
   const login = resolveConfiguredLogin(configured.now, block);
   if ("problem" in login) throw missingLoginFailure(login);
   return sessions.session(login);
@@ -95,20 +95,20 @@ function resolveSession({ configured, sessions }: Context, block: Value | undefi
  * Thrown if the SSH login settings are only known after apply. Planning catches this error and continues without
  * reading the host.
  */
-export class UnknownLoginFailure extends Failure {}
+export class UnknownLoginFailure extends InstanceFailure {}
 
-function missingLoginFailure({ problem, unknown }: LoginProblem): Failure {
+function missingLoginFailure({ problem, unknown }: LoginProblem): InstanceFailure {
   const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
     attribute: at("ssh", "address"),
   });
-  return unknown ? new UnknownLoginFailure(diagnostic) : new Failure(diagnostic);
+  return unknown ? new UnknownLoginFailure(diagnostic) : new InstanceFailure(diagnostic);
 }
 
 /**
- * Converts a thrown value into a diagnostic. Any error other than a `Failure` or `HostError` is reported as a defect.
+ * Converts a thrown value into a diagnostic. Any error other than a `InstanceFailureRecord` or `HostError` is reported as a defect.
  */
 export function toDiagnostic(error: unknown): Diagnostic {
-  if (error instanceof Failure) return error.diagnostic;
+  if (error instanceof InstanceFailure) return error.diagnostic;
   if (error instanceof HostError) return hostError(error);
   return internalErrorDiagnostic(error);
 }

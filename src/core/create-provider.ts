@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from "node:events";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
-import { PlainError } from "../diagnostics/internal-error.ts";
+import { DisplayableError } from "../diagnostics/internal-error.ts";
 import { providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";
@@ -17,7 +17,7 @@ import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
 import { createKeyedMutex } from "./concurrency.ts";
-import { type Context, createProviderSettings } from "./context.ts";
+import { createProviderSettings, type ProviderContext } from "./context.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
@@ -87,7 +87,7 @@ export function createProvider({
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
   const names = createCanonicalNames();
-  const context: Context = {
+  const context: ProviderContext = {
     kinds,
     sessions,
     generateRevision: createRevision,
@@ -108,7 +108,7 @@ export function createProvider({
   };
   const getKind = (type: string): Kind => {
     const kind = kinds.get(type);
-    if (kind === undefined) throw new PlainError(`unknown resource type ${type}`);
+    if (kind === undefined) throw new DisplayableError(`unknown resource type ${type}`);
     return kind;
   };
   const upgradeState = createStateUpgrader();

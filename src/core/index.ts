@@ -10,8 +10,8 @@ export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
   ApplyRequest,
   ApplyResponse,
-  DataRequest,
-  DataResponse,
+  DataSourceReadRequest,
+  DataSourceReadResponse,
   ImportedInstance,
   PlanRequest,
   PlanResponse,
@@ -43,7 +43,7 @@ export { upgradeState } from "./stored/upgrade-state.ts";
 
 // Detection of conflicts between instances that manage the same object.
 export { findConflicts } from "./objects/conflict-index.ts";
-export { createConflictIndex, type ConflictIndex } from "./objects/conflict-index.ts";
+export { createConflictIndex, type ObjectConflictDetector } from "./objects/conflict-index.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
@@ -57,7 +57,7 @@ export {
   findRetentions,
   isAliasOnlyChange,
   type ManagedObject,
-  ObjectClaims,
-  type Retention,
+  ManagedObjectRegistry,
+  type ObjectRetentionReason,
 } from "./objects/object-claims.ts";
 export { keepObject, type ObjectChange, removesObject } from "./objects/removes-object.ts";

@@ -24,7 +24,7 @@ export interface ProviderSchema {
 }
 
 /** A request to read a data source. */
-export interface DataRequest {
+export interface DataSourceReadRequest {
   readonly type: string;
   /** The configuration of the data source. It is wholly known, and its computed attributes are null. */
   readonly config: Value;
@@ -34,7 +34,7 @@ export interface DataRequest {
   readonly sensitivePaths?: readonly Path[];
 }
 
-export interface DataResponse {
+export interface DataSourceReadResponse {
   /** The configuration with its computed attributes filled in, or null if the read failed. */
   readonly state: Value;
   readonly diagnostics: readonly Diagnostic[];
@@ -252,7 +252,7 @@ export interface ImportedInstance {
 }
 
 /** Whether the object of a planned create already exists, and a hash of the names that the create would remove. */
-export type ExistingObject = Pick<Decision, "found" | "removing">;
+export type ExistingObjectResponse = Pick<Decision, "found" | "removing">;
 
 /**
  * A provider instance. Calls may run concurrently, and requests to the same host in the same event loop tick are sent
@@ -273,7 +273,7 @@ export interface Provider {
   validateResourceConfig(type: string, config: Value): readonly Diagnostic[];
   /** Validates the configuration of a data source without contacting a host. Unknown values are accepted. */
   validateDataConfig(type: string, config: Value): readonly Diagnostic[];
-  readData(request: DataRequest): Promise<DataResponse>;
+  readData(request: DataSourceReadRequest): Promise<DataSourceReadResponse>;
   /** Converts a stored object (JSON text of any schema version) to a value of the current schema. */
   upgradeState(
     type: string,
@@ -292,7 +292,7 @@ export interface Provider {
    * Repeats the plan's read of the host to check whether the object of a planned create exists now (rule P5). An object that
    * cannot be read counts as missing.
    */
-  findExistingObject(request: ExistingObjectRequest): Promise<ExistingObject>;
+  findExistingObject(request: ExistingObjectRequest): Promise<ExistingObjectResponse>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** The calls for step batches. If they are absent, each instance is applied separately. */
   readonly stepBatches?: StepBatchCalls;

@@ -111,7 +111,7 @@ export const withStoredCode = (
 });
 
 /** A callback that receives diagnostics. It must not throw. */
-export type Report = (diagnostic: Diagnostic) => void;
+export type DiagnosticCallback = (diagnostic: Diagnostic) => void;
 
 /**
  * Sorts diagnostics stably by file and offset. Diagnostics without a location come first, and those outside `files`

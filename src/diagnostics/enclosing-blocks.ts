@@ -7,14 +7,14 @@
 import { identifierPattern } from "../values/strings.ts";
 import type { SourceFile } from "./source.ts";
 
-interface OpenBlock {
+interface UnclosedHclBlock {
   /** The block header, such as `step "config"`, or undefined if the braces belong to an object. */
   readonly header: string | undefined;
   readonly start: number;
 }
 
 /** An HCL block that the scan has found. Its range extends from the block header to the closing brace. */
-interface FoundBlock {
+interface ScannedHclBlock {
   readonly header: string;
   readonly start: number;
   readonly end: number;
@@ -42,19 +42,19 @@ export const enclosingBlocks = (file: SourceFile, offset: number): string[] =>
     .map(({ header }) => header);
 
 /** The blocks of each scanned file, so that a file with many diagnostics is scanned only once. */
-const blockCache = new WeakMap<SourceFile, readonly FoundBlock[]>();
+const blockCache = new WeakMap<SourceFile, readonly ScannedHclBlock[]>();
 
-function getBlocks(file: SourceFile): readonly FoundBlock[] {
+function getBlocks(file: SourceFile): readonly ScannedHclBlock[] {
   const found = blockCache.get(file) ?? findBlocks(file.text);
   blockCache.set(file, found);
   return found;
 }
 
 /** Returns all blocks, sorted by their start. An unclosed block extends beyond the end of the file. */
-function findBlocks(text: string): readonly FoundBlock[] {
-  const found: FoundBlock[] = [];
-  const open: (OpenBlock | "quotes")[] = [];
-  const close = (block: OpenBlock | "quotes" | undefined, end: number): void => {
+function findBlocks(text: string): readonly ScannedHclBlock[] {
+  const found: ScannedHclBlock[] = [];
+  const open: (UnclosedHclBlock | "quotes")[] = [];
+  const close = (block: UnclosedHclBlock | "quotes" | undefined, end: number): void => {
     if (block === undefined || block === "quotes" || block.header === undefined) return;
     found.push({ header: block.header, start: block.start, end });
   };

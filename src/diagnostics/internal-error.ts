@@ -10,7 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
  * An error in third-party code, such as a plug-in. It is reported with its own diagnostic instead of as a bug in
  * Conn3x.
  */
-export class ExternalCodeError extends Error {
+export class ThirdPartyCodeError extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(`${diagnostic.summary}: ${diagnostic.detail}`);
   }
@@ -23,7 +23,7 @@ export class ExternalCodeError extends Error {
  * @param during the activity that failed, such as `handling PlanResourceChange`
  */
 export function internalErrorDiagnostic(error: unknown, during?: string): Diagnostic {
-  if (error instanceof ExternalCodeError) return error.diagnostic;
+  if (error instanceof ThirdPartyCodeError) return error.diagnostic;
   const where = during === undefined ? "" : ` while ${during}`;
   const detail = `An unexpected error stopped the operation${where}: ${describeErrorLocation(error)}. This is a bug in Conn3x. Please report it with the stack trace. To print the trace, set CONN3X_TRACE=1 for conn3x, or TF_LOG_PROVIDER=error for OpenTofu and Terraform.`;
   return { ...errorDiagnostic("internal-error", "Internal error in Conn3x", detail), cause: error };
@@ -34,14 +34,14 @@ export const getStackTrace = ({ cause }: Diagnostic): string | undefined =>
   cause === undefined ? undefined : formatStackTrace(cause);
 
 /** An error whose message contains no configuration values and is therefore safe to show. */
-export class PlainError extends Error {}
+export class DisplayableError extends Error {}
 
 /**
- * Describes an error by its name and top stack frame, such as `TypeError at run (file.ts:1:2)`. A {@link PlainError} is
+ * Describes an error by its name and top stack frame, such as `TypeError at run (file.ts:1:2)`. A {@link DisplayableError} is
  * described by its message.
  */
 export function describeErrorLocation(error: unknown): string {
-  if (error instanceof PlainError) return error.message;
+  if (error instanceof DisplayableError) return error.message;
   const [first] = getStackFrames(error);
   return first === undefined ? getErrorName(error) : `${getErrorName(error)} ${first.trim()}`;
 }

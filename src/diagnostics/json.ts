@@ -6,7 +6,7 @@
 import type { Diagnostic, Severity } from "./diagnostic.ts";
 import { describeBlockContext } from "./render.ts";
 import { createExcerptReader, startOfLine } from "./snippet.ts";
-import type { Position, SourceRange } from "./source.ts";
+import type { SourcePosition, SourceRange } from "./source.ts";
 import { maskSourceSecrets } from "./source-masking.ts";
 
 export interface ValidateJson {
@@ -26,7 +26,11 @@ export interface DiagnosticJson {
   readonly address?: string;
   /** The name of the host in its circuit. This field is an addition to OpenTofu's format. */
   readonly host?: string;
-  readonly range?: { readonly filename: string; readonly start: Position; readonly end: Position };
+  readonly range?: {
+    readonly filename: string;
+    readonly start: SourcePosition;
+    readonly end: SourcePosition;
+  };
   readonly snippet?: SnippetJson;
 }
 

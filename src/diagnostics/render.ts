@@ -8,7 +8,7 @@ import type { SourceFile, SourceRange } from "./source.ts";
 import { maskSourceSecrets } from "./source-masking.ts";
 import { sanitizeLine, sanitizeText, shortenLongWords, wrap } from "./terminal-text.ts";
 
-export interface RenderOptions {
+export interface DiagnosticRenderOptions {
   readonly colors: Colors;
   /** The width of the terminal in columns. */
   readonly width: number;
@@ -20,7 +20,7 @@ export interface RenderOptions {
  * @param hint a final paragraph that follows the detail
  * @returns complete lines, ending with a newline. Without colours, the first line is blank.
  */
-export function renderDiagnostic(unmasked: Diagnostic, options: RenderOptions, hint = ""): string {
+export function renderDiagnostic(unmasked: Diagnostic, options: DiagnosticRenderOptions, hint = ""): string {
   const diagnostic = maskSourceSecrets(unmasked);
   const { colors } = options;
   const boxed = colors.isColorSupported;
@@ -52,7 +52,7 @@ const formatNameLine = (text: string): string => shortenLongWords(sanitizeLine(t
 /** Prepends a blank line to a section, or returns no lines if the section is empty. */
 const section = (lines: readonly string[]): string[] => (lines.join("") === "" ? [] : ["", ...lines]);
 
-function locationLines(diagnostic: Diagnostic, options: RenderOptions): string[] {
+function locationLines(diagnostic: Diagnostic, options: DiagnosticRenderOptions): string[] {
   const instance = formatInstance(diagnostic);
   if (diagnostic.range === undefined) return instance === undefined ? [] : [`  ${instance}`];
   const source = `  ${formatRange(diagnostic.range)}:`;

@@ -9,7 +9,7 @@ const maxLines = 4;
 const ellipsis = "…";
 
 /** A source line, split into the parts before, inside and after the highlighted range. */
-interface MarkedLine {
+interface HighlightedSourceLine {
   readonly number: number;
   readonly before: string;
   readonly marked: string;
@@ -35,12 +35,12 @@ export function snippetLines(range: SourceRange, colors: Colors, width: number):
   return lines.length > maxLines ? [...shown, `      ${ellipsis}`] : shown;
 }
 
-function markedLines(range: SourceRange): MarkedLine[] {
+function markedLines(range: SourceRange): HighlightedSourceLine[] {
   const { file, start, end } = range;
   const first = file.lineOf(start);
   // A range that ends directly after a newline does not include the next line.
   const last = Math.max(first, file.lineOf(Math.max(start, end - 1)));
-  const lines: MarkedLine[] = [];
+  const lines: HighlightedSourceLine[] = [];
   let lineStart = startOfLine(file.text, start);
   for (let number = first; number <= last; number++) {
     const text = file.line(number);
@@ -62,14 +62,14 @@ export const startOfLine = (text: string, offset: number): number =>
 const maxContextLength = 4000;
 
 /** A function that returns the source text between two offsets, with secrets masked. */
-type ExcerptReader = (from: number, to: number) => string;
+type SourceExcerptReader = (from: number, to: number) => string;
 
 /**
  * Creates a function that reads source excerpts with secrets masked. If the range is flagged as `shown`, its own text
  * stays visible.
  */
 export const createExcerptReader =
-  ({ file, start, end, shown }: SourceRange): ExcerptReader =>
+  ({ file, start, end, shown }: SourceRange): SourceExcerptReader =>
   (from, to) =>
     maskExcerpt(file, from, to, shown === true ? { start, end } : undefined);
 
@@ -79,8 +79,8 @@ function splitLine(
   line: Pick<SourceRange, "start" | "end">,
   from: number,
   to: number,
-  show: ExcerptReader,
-): MarkedLine {
+  show: SourceExcerptReader,
+): HighlightedSourceLine {
   const [start, end] = [line.start + from, line.start + Math.max(from, to)];
   return {
     number,
@@ -95,7 +95,7 @@ const sanitizeExcerpt = (text: string): string => sanitizeText(text).replaceAll(
 const clamp = (value: number, low: number, high: number): number => Math.min(Math.max(value, low), high);
 
 /** Truncates a line to `width` columns, keeping the text that is closest to the highlighted part. */
-function truncateLine(line: MarkedLine, width: number): MarkedLine {
+function truncateLine(line: HighlightedSourceLine, width: number): HighlightedSourceLine {
   const room = Math.max(width, 20);
   if (displayWidth(line.before + line.marked + line.after) <= room) return line;
   const before = keepEnd(line.before, Math.floor(room / 3));

@@ -8,10 +8,10 @@ import { isIdentifier } from "../values/strings.ts";
 import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { createStringMasker } from "./string-masker.ts";
-import { scanTokens, type Token } from "./tokens.ts";
+import { type ApproximateHclToken, scanTokens } from "./tokens.ts";
 
 /** A range of offsets in a file. `end` is exclusive. */
-interface Span {
+interface OffsetRange {
   readonly start: number;
   readonly end: number;
 }
@@ -32,9 +32,12 @@ export const isSecretName = (name: string): boolean => secretName.test(name) || 
  * Caches the masked spans of each file. `names` is the number of secret setting names at scan time, so an entry is
  * recomputed if more are added.
  */
-const spanCache = new WeakMap<SourceFile, { readonly names: number; readonly spans: readonly Span[] }>();
+const spanCache = new WeakMap<
+  SourceFile,
+  { readonly names: number; readonly spans: readonly OffsetRange[] }
+>();
 
-function findMaskedSpans(file: SourceFile): readonly Span[] {
+function findMaskedSpans(file: SourceFile): readonly OffsetRange[] {
   const names = file.secretNames.size;
   const found = spanCache.get(file);
   if (found?.names === names) return found.spans;
@@ -52,7 +55,7 @@ const placeholder = "…";
  *
  * @param revealed a span that is known not to be secret and is left unmasked
  */
-export function maskExcerpt(file: SourceFile, from: number, to: number, revealed?: Span): string {
+export function maskExcerpt(file: SourceFile, from: number, to: number, revealed?: OffsetRange): string {
   let text = "";
   let at = from;
   for (const { start, end } of findMaskedSpans(file)) {
@@ -67,7 +70,7 @@ export function maskExcerpt(file: SourceFile, from: number, to: number, revealed
 }
 
 /** Returns the parts of a span that lie before and after `other`. */
-function subtractSpan({ start, end }: Span, other: Span | undefined): readonly Span[] {
+function subtractSpan({ start, end }: OffsetRange, other: OffsetRange | undefined): readonly OffsetRange[] {
   if (other === undefined || other.end <= start || end <= other.start) return [{ start, end }];
   return [
     { start, end: other.start },
@@ -101,9 +104,12 @@ function collectMaskedStrings({ file, start, end, shown }: SourceRange): readonl
 }
 
 /** Returns the spans to mask in a variable file, which cover everything except variable names and their separators. */
-function findValueSpans({ text, isJson }: SourceFile, all: readonly Token[]): readonly Span[] {
+function findValueSpans(
+  { text, isJson }: SourceFile,
+  all: readonly ApproximateHclToken[],
+): readonly OffsetRange[] {
   const tokens = all.filter(({ kind }) => kind !== "comment");
-  const shown = new Set<Token>();
+  const shown = new Set<ApproximateHclToken>();
   let depth = 0;
   tokens.forEach((token, i) => {
     if (/^[{[(]$/.test(token.text)) depth++;
@@ -124,7 +130,7 @@ function findValueSpans({ text, isJson }: SourceFile, all: readonly Token[]): re
     else if (isJson && (depth === 1 ? /^[{,]$/ : /^(?!)/).test(token.text)) shown.add(token);
     else if (isJson && depth === 0 && token.text === "}") shown.add(token);
   });
-  const spans: Span[] = [];
+  const spans: OffsetRange[] = [];
   let at = 0;
   for (const { start, end } of [...shown].sort((a, b) => a.start - b.start)) {
     spans.push(...trimSpan(text, at, start));
@@ -134,14 +140,14 @@ function findValueSpans({ text, isJson }: SourceFile, all: readonly Token[]): re
 }
 
 /** Checks whether a JSON token follows `{` or `,`, so that it can be an object key. */
-function isKeyPosition(tokens: readonly Token[], index: number): boolean {
+function isKeyPosition(tokens: readonly ApproximateHclToken[], index: number): boolean {
   let i = index - 1;
   while (tokens[i]?.kind === "newline") i--;
   return /^[{,]$/.test(tokens[i]?.text ?? "");
 }
 
 /** Returns the span between two offsets without its surrounding whitespace, or no span if it is blank. */
-function trimSpan(text: string, from: number, to: number): readonly Span[] {
+function trimSpan(text: string, from: number, to: number): readonly OffsetRange[] {
   const part = text.slice(from, to);
   const start = from + (part.length - part.trimStart().length);
   const end = to - (part.length - part.trimEnd().length);
@@ -152,14 +158,14 @@ function trimSpan(text: string, from: number, to: number): readonly Span[] {
  * An HCL block or object that is being scanned. `candidates` are the values to mask if it turns out to be declared
  * sensitive or ephemeral.
  */
-interface OpenScope {
-  readonly candidates: Span[];
+interface MaskingScope {
+  readonly candidates: OffsetRange[];
   sensitive: boolean;
 }
 
-function findSecretSpans(file: SourceFile, all: readonly Token[]): readonly Span[] {
-  const spans: Span[] = [];
-  const open: OpenScope[] = [{ candidates: [], sensitive: false }];
+function findSecretSpans(file: SourceFile, all: readonly ApproximateHclToken[]): readonly OffsetRange[] {
+  const spans: OffsetRange[] = [];
+  const open: MaskingScope[] = [{ candidates: [], sensitive: false }];
   const close = (): void => {
     const { candidates = [], sensitive = false } = open.pop() ?? {};
     if (sensitive) spans.push(...candidates);
@@ -170,7 +176,7 @@ function findSecretSpans(file: SourceFile, all: readonly Token[]): readonly Span
     const from = findValueStart(all, i);
     if (from === undefined) return;
     const name = token.kind === "string" ? token.text.slice(1, -1) : token.text;
-    const values = (): readonly Span[] => findLiteralSpans(all, from, findValueEnd(all, from));
+    const values = (): readonly OffsetRange[] => findLiteralSpans(all, from, findValueEnd(all, from));
     if (isSecretName(name) || file.secretNames.has(name) || all[from - 1]?.text === "(")
       spans.push(...values());
     else if (name === "sensitive" || name === "ephemeral") {
@@ -185,7 +191,7 @@ function findSecretSpans(file: SourceFile, all: readonly Token[]): readonly Span
  * Returns the token index of a setting's value or of the argument of `sensitive()`, or undefined if token `i` starts
  * neither.
  */
-function findValueStart(tokens: readonly Token[], i: number): number | undefined {
+function findValueStart(tokens: readonly ApproximateHclToken[], i: number): number | undefined {
   const [before, { kind, text }, next] = [tokens[i - 1], tokens[i]!, tokens[i + 1]];
   if (kind !== "word" && kind !== "string") return undefined;
   if (next?.text === "=" || next?.text === ":") return before?.text === "." ? undefined : i + 2;
@@ -201,7 +207,7 @@ function findValueStart(tokens: readonly Token[], i: number): number | undefined
 }
 
 /** Returns the token index after a value, which ends at a newline, a comma or the enclosing closing bracket. */
-function findValueEnd(tokens: readonly Token[], from: number): number {
+function findValueEnd(tokens: readonly ApproximateHclToken[], from: number): number {
   let depth = 0;
   for (let i = from; i < tokens.length; i++) {
     const { kind, text } = tokens[i]!;
@@ -215,8 +221,12 @@ function findValueEnd(tokens: readonly Token[], from: number): number {
 const keywords = new Set(["true", "false", "null", "for", "in", "if"]);
 
 /** Returns the spans of the literals in an expression. References, function calls and operators are safe to show. */
-function findLiteralSpans(tokens: readonly Token[], from: number, to: number): readonly Span[] {
-  const spans: Span[] = [];
+function findLiteralSpans(
+  tokens: readonly ApproximateHclToken[],
+  from: number,
+  to: number,
+): readonly OffsetRange[] {
+  const spans: OffsetRange[] = [];
   for (let i = from; i < to; i++) {
     const { kind, start, end, text, broken } = tokens[i]!;
     if (kind === "string") {
@@ -228,12 +238,12 @@ function findLiteralSpans(tokens: readonly Token[], from: number, to: number): r
 }
 
 /** Checks whether a word stands alone, rather than being part of a reference, a function name or an object key. */
-const isBareWord = (tokens: readonly Token[], i: number): boolean =>
+const isBareWord = (tokens: readonly ApproximateHclToken[], i: number): boolean =>
   tokens[i - 1]?.text !== "." && !/^(?:[.([=:]|::)$/.test(tokens[i + 1]?.text ?? "");
 
 /** Sorts spans by their start and drops each span that overlaps an earlier one. */
-function removeOverlaps(spans: readonly Span[]): readonly Span[] {
-  const found: Span[] = [];
+function removeOverlaps(spans: readonly OffsetRange[]): readonly OffsetRange[] {
+  const found: OffsetRange[] = [];
   for (const span of [...spans].sort((a, b) => a.start - b.start)) {
     if (span.start >= (found.at(-1)?.end ?? 0)) found.push(span);
   }

@@ -2,7 +2,7 @@
 import { iterateCharacters } from "./characters.ts";
 
 /** A position in a source file, as it is reported to users and tools. */
-export interface Position {
+export interface SourcePosition {
   /** The line number, starting at 1. */
   readonly line: number;
   /** The column number, starting at 1. As in HCL, columns are counted in grapheme clusters. */
@@ -64,7 +64,7 @@ export class SourceFile {
    * Converts an offset to a line, column and byte offset. The first call for each line takes time linear in the file
    * size.
    */
-  position(offset: number): Position {
+  position(offset: number): SourcePosition {
     const line = this.lineOf(offset);
     const start = this.#starts()[line - 1]!;
     return { line, column: 1 + this.#columns(line, offset - start), byte: this.#byte(line, offset) };

@@ -5,7 +5,7 @@
  * stays fast with thousands of secrets or with a secret of several megabytes. A single regular expression is not an
  * option, because it fails to compile at about 24 KiB and the resulting error message quotes the secrets.
  */
-import { StringIndex } from "../values/secrets/string-index.ts";
+import { StringSearchTrie } from "../values/secrets/string-index.ts";
 
 /** A growing set of strings that can be masked in any text. */
 export interface StringMasker {
@@ -32,7 +32,7 @@ export const defaultMinMaskLength = 4;
  */
 export function createStringMasker(mask: string, minLength = defaultMinMaskLength): StringMasker {
   const all = new Set<string>();
-  const index = new StringIndex(minLength);
+  const index = new StringSearchTrie(minLength);
   /** The registered strings in code unit order. It is reset to undefined when a string is added. */
   let sorted: readonly string[] | undefined;
   let longest = 0;

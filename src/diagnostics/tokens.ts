@@ -4,7 +4,7 @@
  */
 import { identifierPattern } from "../values/strings.ts";
 
-export interface Token {
+export interface ApproximateHclToken {
   readonly kind: "word" | "string" | "number" | "heredoc" | "comment" | "newline" | "sign";
   /** The offset of the token in UTF-16 code units. `end` is exclusive. */
   readonly start: number;
@@ -24,7 +24,7 @@ const tokenPattern = new RegExp(
  *
  * @param isJson whether the file is JSON, in which case `${` in a string does not start a nested expression
  */
-export function* scanTokens(text: string, isJson: boolean): Generator<Token> {
+export function* scanTokens(text: string, isJson: boolean): Generator<ApproximateHclToken> {
   let at = 0;
   while (at < text.length) {
     tokenPattern.lastIndex = at;
@@ -45,7 +45,7 @@ export function* scanTokens(text: string, isJson: boolean): Generator<Token> {
   }
 }
 
-const getTokenKind = (groups: Readonly<Record<string, string | undefined>>): Token["kind"] =>
+const getTokenKind = (groups: Readonly<Record<string, string | undefined>>): ApproximateHclToken["kind"] =>
   (["newline", "comment", "word", "number"] as const).find((kind) => groups[kind] !== undefined) ?? "sign";
 
 function findHeredocEnd(text: string, from: number, marker: string): number {

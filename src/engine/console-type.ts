@@ -6,7 +6,7 @@ import { visitExpression } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { Expression, FunctionCall } from "../lang/hcl/tree.ts";
 
-export interface UnwrappedTypeCalls {
+export interface TypeFunctionArgument {
   /** The expression to evaluate, without the enclosing `type` calls. */
   readonly operand: Expression;
   /** The number of nested `type()` calls around the expression: 0 for `x`, and 2 for `type(type(x))`. */
@@ -15,7 +15,7 @@ export interface UnwrappedTypeCalls {
 }
 
 /** Removes the outer `type` calls from a console expression, and reports any other call of `type` as an error. */
-export function unwrapTypeCalls(expression: Expression): UnwrappedTypeCalls {
+export function unwrapTypeCalls(expression: Expression): TypeFunctionArgument {
   let operand = stripWrappers(expression);
   let depth = 0;
   while (isTypeCall(operand) && operand.args.length === 1 && !operand.expandFinal) {

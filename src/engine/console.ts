@@ -14,12 +14,12 @@ import { findSensitivePaths, withDerivedMarks } from "../values/schema/sensitive
 import { showType } from "../values/show.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { unwrapTypeCalls } from "./console-type.ts";
-import { type LoadedType, loadForEvaluation } from "./evaluate/load.ts";
+import { loadForEvaluation, type ResourceTypeInfo } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { PhaseValues } from "./evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "./evaluate/names/phase-values.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { Problems } from "./evaluate/problems.ts";
-import type { Expansion } from "./evaluate/resources/expansion.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
+import type { InstanceExpansion } from "./evaluate/resources/expansion.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { readSensitivePaths } from "./state/sensitive-paths.ts";
 import type { StateFile, StateResource } from "./state/state.ts";
@@ -32,7 +32,7 @@ export interface ConsoleOptions {
   readonly state: StateFile;
 }
 
-export interface Console {
+export interface ExpressionConsole {
   evaluate(text: string): {
     /** The value of the expression, or undefined after an error. */
     readonly value: Value | undefined;
@@ -44,11 +44,11 @@ export interface Console {
 
 /** Creates a console for a configuration and its state. The console is undefined if the configuration has errors. */
 export function openConsole(options: ConsoleOptions): {
-  readonly console: Console | undefined;
+  readonly console: ExpressionConsole | undefined;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const { configuration, schema, variables, state } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const now = new Date();
   const functions = createFunctions(configuration.directory, { planTime: now, now });
   const loaded = loadForEvaluation(
@@ -61,7 +61,7 @@ export function openConsole(options: ConsoleOptions): {
   const scopes = createScopeFactory({ ...loaded.evalContext, fixed: new Map() }, values, (one) =>
     reported.push(one),
   );
-  const evaluateText: Console["evaluate"] = (text) => {
+  const evaluateText: ExpressionConsole["evaluate"] = (text) => {
     reported = [];
     const parsed = parseExpression(new SourceFile("<console>", text));
     if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
@@ -77,8 +77,11 @@ export function openConsole(options: ConsoleOptions): {
   return { console: { evaluate: evaluateText }, diagnostics: problems.all };
 }
 
-function loadStateValues({ resources }: StateFile, types: ReadonlyMap<string, LoadedType>): PhaseValues {
-  const values = new PhaseValues();
+function loadStateValues(
+  { resources }: StateFile,
+  types: ReadonlyMap<string, ResourceTypeInfo>,
+): ResourceValueStore {
+  const values = new ResourceValueStore();
   for (const [address, resource] of resources) {
     const type = types.get(resource.type);
     if (type === undefined) continue;
@@ -94,7 +97,7 @@ function loadStateValues({ resources }: StateFile, types: ReadonlyMap<string, Lo
 }
 
 /** Infers from the instance keys in the state whether a resource uses `count`, `for_each` or neither. */
-function inferExpansion({ instances }: StateResource): Expansion {
+function inferExpansion({ instances }: StateResource): InstanceExpansion {
   const keys = [...instances.keys()];
   const numbers = keys.filter((key): key is number => typeof key === "number");
   if (numbers.length > 0) return { kind: "count", count: Math.max(...numbers) + 1 };

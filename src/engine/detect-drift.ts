@@ -10,28 +10,28 @@ import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { getInstanceSubject } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/logins.ts";
 import { withConfiguredDrift } from "./plan/stored/configured-drift.ts";
-import { addMissingInstances, type IsMissing } from "./plan/stored/missing-instances.ts";
+import { addMissingInstances, type MissingInstancePredicate } from "./plan/stored/missing-instances.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/stored/moves.ts";
 import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
-import type { SelectionNames } from "./select/names.ts";
-import { createSelection, registerConfiguredInstances, type Selection } from "./select/selection.ts";
+import type { RunFilterOptions } from "./select/names.ts";
+import { createSelection, type InstanceSelection, registerConfiguredInstances } from "./select/selection.ts";
 import { peekState } from "./state/peek.ts";
-import { State, type StateResource } from "./state/state.ts";
+import { MutableState, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /**
  * The options for drift detection. Filters such as `-target` limit it to the matching instances and their dependencies.
  */
-export interface DriftOptions extends SelectionNames {
+export interface DriftOptions extends RunFilterOptions {
   readonly configuration: Configuration;
   readonly provider: Provider;
   /** The values of input variables, lowest precedence first. */
@@ -48,7 +48,7 @@ export async function detectDrift(
   options: DriftOptions,
 ): Promise<{ readonly plan: Plan | undefined; readonly diagnostics: Plan["diagnostics"] }> {
   const { configuration, provider, variables, events } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const failure = () => ({ plan: undefined, diagnostics: problems.all });
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
@@ -60,7 +60,7 @@ export async function detectDrift(
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);
   if (problems.failed || file === undefined) return failure();
-  const state = new State(file);
+  const state = new MutableState(file);
   const selection = createSelection(options, loaded, state, "refresh-only");
   const chosen = selectStoredResources(state.resources, loaded, selection);
   problems.reportAll(selection.unknownNames());
@@ -72,7 +72,7 @@ export async function detectDrift(
   );
   if (problems.failed) return failure();
   const stored = listStoredAddresses(state, loaded);
-  const isMissing: IsMissing = (resource, subject) =>
+  const isMissing: MissingInstancePredicate = (resource, subject) =>
     !stored.has(subject.address) && selection.includes(resource, subject);
   return {
     plan: selection.narrow(await buildDriftPlan(refreshed, loaded, isMissing, problems.all)),
@@ -84,9 +84,9 @@ export async function detectDrift(
  * Returns the addresses of all instances in the state after applying `moved` blocks. Errors in those blocks are
  * ignored, because a plan reports them.
  */
-function listStoredAddresses(stored: State, loaded: LoadedConfiguration): ReadonlySet<string> {
+function listStoredAddresses(stored: MutableState, loaded: LoadedConfiguration): ReadonlySet<string> {
   const { state } = applyCountMoves(
-    applyMovedBlocks(stored, collectMovedBlocks(loaded.configuration), new Problems()),
+    applyMovedBlocks(stored, collectMovedBlocks(loaded.configuration), new DiagnosticCollector()),
     loaded,
   );
   return new Set(
@@ -101,9 +101,9 @@ function listStoredAddresses(stored: State, loaded: LoadedConfiguration): Readon
  * the state yet.
  */
 function selectStoredResources(
-  stored: State["resources"],
+  stored: MutableState["resources"],
   loaded: LoadedConfiguration,
-  selection: Selection,
+  selection: InstanceSelection,
 ): ReadonlyMap<string, StateResource> {
   if (!selection.isPartial) return stored;
   const includes = (address: string, key: InstanceKey): boolean =>
@@ -121,7 +121,7 @@ function selectStoredResources(
 export async function buildDriftPlan(
   refreshed: RefreshedInstances,
   loaded: LoadedConfiguration,
-  isMissing: IsMissing,
+  isMissing: MissingInstancePredicate,
   diagnostics: Plan["diagnostics"],
 ): Promise<Plan> {
   const plan = refreshOnlyPlan(withLastAppliedBaseline(refreshed), loaded, diagnostics);

@@ -19,7 +19,7 @@ import type {
   RunRequest,
   StateEditRequest,
   StateEditResult,
-  StateSource,
+  StateLocationOptions,
   UnlockRequest,
   UnlockResult,
   ValidateRequest,
@@ -33,14 +33,14 @@ import {
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
-import { type Run, startRun } from "./run.ts";
+import { type PlanApplyRun, startRun } from "./run.ts";
 import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/names.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
 import { resolveBackend } from "./state/backend/resolve-backend.ts";
 import { editState, pushState } from "./state/edit.ts";
-import { type InstanceEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
+import { type PendingStateEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
 import { peekState } from "./state/peek.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -125,7 +125,10 @@ export const embeddedEngine: Engine = {
 const openProjectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
   resolveBackend(configuration, process.env, statePath);
 
-const openSourceBackend = async ({ loadConfiguration, statePath }: StateSource): Promise<StateBackend> =>
+const openSourceBackend = async ({
+  loadConfiguration,
+  statePath,
+}: StateLocationOptions): Promise<StateBackend> =>
   resolveBackend(await loadConfiguration(), process.env, statePath);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
@@ -179,7 +182,7 @@ const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnosti
     { range },
   );
 
-async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<Run> {
+async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<PlanApplyRun> {
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
   const { provider, signal } = connections;
@@ -229,10 +232,10 @@ async function runConsole({ project, diagnostics, report, prompt }: ConsoleReque
 async function editInstances(
   request: StateEditRequest,
   operation: string,
-  prepare: (instances: readonly StoredInstance[]) => InstanceEdit,
+  prepare: (instances: readonly StoredInstance[]) => PendingStateEdit,
 ): Promise<StateEditResult> {
   const backend = await openSourceBackend(request);
-  let edit: InstanceEdit | undefined;
+  let edit: PendingStateEdit | undefined;
   const check = (state: Pick<StateFile, "resources">): readonly Diagnostic[] => {
     edit = prepare(listStoredInstances(state));
     return edit.problem === undefined ? [] : [edit.problem];

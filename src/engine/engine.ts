@@ -5,14 +5,14 @@ import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
-import type { Console } from "./console.ts";
+import type { ExpressionConsole } from "./console.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
-import type { Plan, PlanPart } from "./plan.ts";
-import type { Run } from "./run.ts";
-import type { SavedInputs } from "./saved/ephemeral-inputs.ts";
-import type { SelectionNames } from "./select/names.ts";
-import type { PeekResult } from "./state/peek.ts";
+import type { Plan, StreamedResourceChanges } from "./plan.ts";
+import type { PlanApplyRun } from "./run.ts";
+import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
+import type { RunFilterOptions } from "./select/names.ts";
+import type { UnlockedStateReadResult } from "./state/peek.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.
@@ -45,8 +45,8 @@ export interface Engine {
   /** Validates the configuration. Errors already reported while compiling it or loading variables are not repeated. */
   validate(request: ValidateRequest): Promise<readonly Diagnostic[]>;
   /** Creates a plan. The caller must close the run, which may hold the state lock. */
-  startRun(request: RunRequest): Promise<Run>;
-  /** Opens a plan that {@link Run.save} wrote. */
+  startRun(request: RunRequest): Promise<PlanApplyRun>;
+  /** Opens a plan that {@link PlanApplyRun.save} wrote. */
   openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
   /** Compares the hosts with the last apply, without locking or writing the state. */
   detectDrift(request: DriftRequest): Promise<DriftResult>;
@@ -56,7 +56,7 @@ export interface Engine {
   runConsole(request: ConsoleRequest): Promise<boolean>;
 
   /** Reads the state without locking it. */
-  readState(source: StateSource): Promise<PeekResult>;
+  readState(source: StateLocationOptions): Promise<UnlockedStateReadResult>;
   /** Removes instances from the state. The address of a resource or module selects all of its instances. */
   removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
   /** Moves an instance, a resource or a module to another address in the state. */
@@ -95,7 +95,7 @@ export interface Project {
 }
 
 /** The connections to hosts and the interrupt signals of one command. The caller opens and closes them. */
-export interface Connections {
+export interface HostConnections {
   readonly sessions: SessionPool;
   /** The provider that uses `sessions`. */
   readonly provider: Provider;
@@ -108,11 +108,11 @@ export interface Connections {
 }
 
 /** Opens connections for the duration of `work`. An engine calls it only if the operation needs them. */
-export type Connect = <T>(work: (connections: Connections) => Promise<T>) => Promise<T>;
+export type HostConnectionOpener = <T>(work: (connections: HostConnections) => Promise<T>) => Promise<T>;
 
 export interface InitRequest {
   readonly configuration: Configuration;
-  readonly connect: Connect;
+  readonly connect: HostConnectionOpener;
   /** The values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
   readonly backendConfig: readonly string[];
   /** Whether to copy the state from the previous backend. */
@@ -143,17 +143,17 @@ export interface ValidateRequest {
     /** Whether some values could not be read. */
     readonly incomplete: boolean;
   };
-  readonly connect: Connect;
+  readonly connect: HostConnectionOpener;
 }
 
 export interface DriftRequest {
   readonly project: Project;
-  readonly connections: Connections;
+  readonly connections: HostConnections;
   /**
    * The filters, such as `-target` and `-limit`, that restrict the drift check. `skipped` is omitted because the engine
    * detects unreachable hosts itself.
    */
-  readonly selection: Omit<SelectionNames, "skipped">;
+  readonly selection: Omit<RunFilterOptions, "skipped">;
 }
 
 export interface DriftResult {
@@ -175,13 +175,13 @@ export interface RunRequest extends DriftRequest {
   readonly events: EventSink;
   /** The operation name to store in the lock info. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
-  /** Whether the caller may call {@link Run.save}. The default is false. */
+  /** Whether the caller may call {@link PlanApplyRun.save}. The default is false. */
   readonly saves?: boolean;
   /**
    * Called with each resource as soon as it is planned, for streaming output. Engines that cannot stream a plan never
    * call it.
    */
-  readonly onPlanned?: ((part: PlanPart) => void) | undefined;
+  readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;
 }
 
 /** A saved plan that can be shown or applied. */
@@ -192,14 +192,14 @@ export interface PlanFile {
    * The variable values stored in the plan, for detecting conflicts with new values. It is absent if the engine does
    * that check itself.
    */
-  readonly inputs?: SavedInputs;
+  readonly inputs?: SavedPlanVariables;
   /** Starts a run with the mode, variables and selection of the saved plan. No host is read. */
-  startRun(request: RunRequest): Promise<Run>;
+  startRun(request: RunRequest): Promise<PlanApplyRun>;
 }
 
 export interface ImportRequest {
   readonly project: Project;
-  readonly connections: Connections;
+  readonly connections: HostConnections;
   /** The address of the new instance, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly id: string;
@@ -215,17 +215,17 @@ export interface ConsoleRequest {
   /**
    * Runs the interactive prompt on behalf of an engine that lacks its own. Resolves to true if the session succeeded.
    */
-  readonly prompt: (console: Console) => Promise<boolean>;
+  readonly prompt: (console: ExpressionConsole) => Promise<boolean>;
 }
 
 /** The location of a state. */
-export interface StateSource extends Pick<Project, "statePath"> {
+export interface StateLocationOptions extends Pick<Project, "statePath"> {
   /** Loads the configuration. An engine calls it only if it needs the configuration to find the state. */
   readonly loadConfiguration: () => Promise<Configuration>;
 }
 
-export interface StateWriteRequest extends StateSource {
-  readonly connect: Connect;
+export interface StateWriteRequest extends StateLocationOptions {
+  readonly connect: HostConnectionOpener;
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
 }
@@ -235,8 +235,8 @@ export interface StateEditRequest extends StateWriteRequest {
   readonly dryRun: boolean;
 }
 
-export interface UnlockRequest extends StateSource {
-  readonly connect: Connect;
+export interface UnlockRequest extends StateLocationOptions {
+  readonly connect: HostConnectionOpener;
   readonly lockId: string;
   /** Requests the user's approval to unlock the named state. */
   readonly confirm: (stateName: string) => Promise<boolean>;

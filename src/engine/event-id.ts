@@ -5,14 +5,14 @@ import { at, isWithinPath } from "../values/path.ts";
 import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
-import type { LoadedType } from "./evaluate/load.ts";
+import type { ResourceTypeInfo } from "./evaluate/load.ts";
 
 /**
  * Returns the `id` attribute of an object, or undefined if the ID is missing, unknown or derived from a sensitive
  * value.
  */
 export function getEventId(
-  { schema }: Pick<LoadedType, "schema">,
+  { schema }: Pick<ResourceTypeInfo, "schema">,
   object: Value | undefined,
   marks: readonly MarkedPath[],
 ): string | undefined {

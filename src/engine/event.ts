@@ -1,6 +1,6 @@
 /** @module The events of a run. They form one ordered stream from which all progress output is rendered. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Action } from "../revision/decision.ts";
+import type { InstancePlanAction } from "../revision/decision.ts";
 
 /** Identifies the instance that an event is about. */
 export interface EventSubject {
@@ -28,7 +28,7 @@ export type Event =
       readonly kind: "apply_start";
       readonly subject: EventSubject;
       readonly id?: string | undefined;
-      readonly action: Exclude<Action, "none" | "replace">;
+      readonly action: Exclude<InstancePlanAction, "none" | "replace">;
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       /**
@@ -46,7 +46,7 @@ export type Event =
       readonly kind: "apply_complete";
       readonly subject: EventSubject;
       readonly id?: string | undefined;
-      readonly action: Exclude<Action, "none" | "replace">;
+      readonly action: Exclude<InstancePlanAction, "none" | "replace">;
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       /** Whether a delete left the object on the host. The default is false. */
@@ -64,7 +64,7 @@ export type Event =
   | {
       readonly kind: "apply_errored";
       readonly subject: EventSubject;
-      readonly action: Exclude<Action, "none" | "replace">;
+      readonly action: Exclude<InstancePlanAction, "none" | "replace">;
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       readonly at: number;

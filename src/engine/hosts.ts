@@ -24,7 +24,7 @@ import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from
 import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import { expandResource, listInstanceKeys } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
@@ -32,28 +32,28 @@ import { circuitNames, getInstanceSubject } from "./evaluate/resources/subject.t
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
 import { createLoginLookup } from "./plan/logins.ts";
-import { normalizeSelection, type SelectionNames, splitPatterns } from "./select/names.ts";
+import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/names.ts";
 import { createSelection } from "./select/selection.ts";
 import { checkLimitPatterns } from "./select/unknown-names.ts";
 
 /** A login in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginProblem>;
 
-interface HostName {
+interface CircuitHostName {
   readonly circuit: string;
   readonly host: string;
 }
 
-interface CircuitHost extends HostName {
+interface CircuitHost extends CircuitHostName {
   readonly login: Login;
   /** Whether the host's circuit has `on_unreachable = "skip"`. */
   readonly isOptional: boolean;
 }
 
 /** A host that a circuit targets. `login` is absent if some connection settings are unknown until apply. */
-export type TargetHost = CircuitHost | HostName;
+export type TargetHost = CircuitHost | CircuitHostName;
 
-export interface HostsOptions {
+export interface HostListOptions {
   readonly configuration: Configuration;
   readonly provider: Provider;
   /** The values of input variables, lowest precedence first. */
@@ -67,17 +67,17 @@ export interface HostsOptions {
  * @param names filters the hosts. If it is set, blocks that require an external engine do not cause errors.
  */
 function listCircuitHosts(
-  options: HostsOptions,
-  names?: SelectionNames,
+  options: HostListOptions,
+  names?: RunFilterOptions,
 ): {
   readonly hosts: readonly CircuitHost[];
   /** The hosts whose login is not known yet. */
-  readonly withoutLogin: readonly HostName[];
+  readonly withoutLogin: readonly CircuitHostName[];
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const { configuration, provider, variables } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
@@ -109,7 +109,7 @@ function listCircuitHosts(
   const logins = createLoginLookup(loaded);
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, CircuitHost>();
-  const unknown = new Map<string, HostName>();
+  const unknown = new Map<string, CircuitHostName>();
   for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
     const scope = scopes.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);
@@ -140,7 +140,7 @@ function listCircuitHosts(
  * host matches.
  */
 export function selectHosts(
-  options: HostsOptions,
+  options: HostListOptions,
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
 ): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
   const { hosts, withoutLogin, inventory, diagnostics } = listCircuitHosts(options);
@@ -196,7 +196,9 @@ const targetKey = (target: TargetHost): string =>
  * Returns a function that maps an address and port to a host name. Hosts whose connection settings are unknown before
  * planning are not found.
  */
-export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint) => string | undefined {
+export function createHostNameLookup(
+  options: HostListOptions,
+): (endpoint: SshAddressAndPort) => string | undefined {
   // Blocks that only an external engine supports must not prevent the evaluation of the hosts.
   const configuration = {
     ...options.configuration,
@@ -209,16 +211,16 @@ export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint
   return (endpoint) => names.get(endpointKey(endpoint));
 }
 
-type Endpoint = Pick<Login, "address" | "port">;
+type SshAddressAndPort = Pick<Login, "address" | "port">;
 
-const endpointKey = ({ address, port }: Endpoint): string => `${address}:${port}`;
+const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address}:${port}`;
 
 /** Returns the selection with `skipped` set to the unreachable hosts that `on_unreachable = "skip"` excludes. */
 export async function skipUnreachableHosts(
-  { configuration, variables }: Omit<HostsOptions, "provider">,
-  selection: SelectionNames,
+  { configuration, variables }: Omit<HostListOptions, "provider">,
+  selection: RunFilterOptions,
   { provider, sessions }: { readonly provider: Provider; readonly sessions: SessionPool },
-): Promise<SelectionNames> {
+): Promise<RunFilterOptions> {
   const names = normalizeSelection(selection);
   return {
     ...names,
@@ -231,8 +233,8 @@ export async function skipUnreachableHosts(
  * if no circuit has that setting. Configuration errors are ignored here, because the run reports them.
  */
 async function findSkippedHosts(
-  options: HostsOptions,
-  names: SelectionNames,
+  options: HostListOptions,
+  names: RunFilterOptions,
   sessions: SessionPool,
 ): Promise<readonly string[]> {
   const circuits = [...walkConfigurations(options.configuration)].flatMap(

@@ -9,7 +9,7 @@ import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } fr
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import { expandResource, hasKey } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
@@ -44,7 +44,7 @@ export interface ImportOptions {
  */
 export async function importInstance(options: ImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, provider, variables, statePath, lockTimeout } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const target = parseImportTarget(options, problems);
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
@@ -70,7 +70,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
 /** Parses the address to import to. Reports an error and returns undefined if the address is invalid. */
 export function parseImportTarget(
   { address, id }: Pick<ImportOptions, "address" | "id">,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ImportTarget | undefined {
   const parsed = parseAddress(address);
   if (parsed !== undefined)
@@ -87,7 +87,11 @@ export function parseImportTarget(
  * Reports an error if the import target is not in the configuration. If the resource's keys are not known yet, checking
  * the key is left to the next plan.
  */
-export function checkConfigured(target: ImportTarget, loaded: LoadedConfiguration, problems: Problems): void {
+export function checkConfigured(
+  target: ImportTarget,
+  loaded: LoadedConfiguration,
+  problems: DiagnosticCollector,
+): void {
   const configured = loaded.resources.get(target.resource);
   if (configured === undefined) {
     problems.report(importNotConfiguredError(target));
@@ -109,7 +113,7 @@ async function readImported(
   target: ImportTarget,
   loaded: LoadedConfiguration,
   { provider, events }: ImportOptions,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<StateInstance | undefined> {
   const { resource, key } = target;
   const logins = createLoginLookup(loaded);

@@ -6,38 +6,45 @@
  */
 
 // Engines and their operations.
-export type { Console } from "./console.ts";
+export type { ExpressionConsole } from "./console.ts";
 export { embeddedEngine } from "./embedded-engine.ts";
-export type { Connect, Connections, Engine, PlanFile, Project, StateCommandResult } from "./engine.ts";
+export type {
+  HostConnectionOpener,
+  HostConnections,
+  Engine,
+  PlanFile,
+  Project,
+  StateCommandResult,
+} from "./engine.ts";
 export type { VariableInput } from "./evaluate/variables/input-value.ts";
-export type { Run } from "./run.ts";
+export type { PlanApplyRun } from "./run.ts";
 export { selectEngine } from "./select-engine.ts";
 
 // Plans, events and the results of an apply.
 export { subjectFromAddress } from "./step-address.ts";
 export { type ApplyOutcome, type FailedInstance, isComplete } from "./apply-outcome.ts";
 export {
-  type InstanceSubject,
+  type InstanceIdentity,
   getInstanceSubject,
 } from "./evaluate/resources/subject.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
-  type Coverage,
+  type SelectionCoverage,
   type OutputChange,
   type Plan,
   type PlannedChange,
-  type PlanPart,
+  type StreamedResourceChanges,
   planHasChanges,
 } from "./plan.ts";
 
 // The selection of hosts and steps.
-export { splitPatterns, type SelectionNames, validateLimit } from "./select/names.ts";
+export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/names.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Evaluation of a configuration without a state and without connections.
 export {
   buildStaticPlan,
-  type EvaluateInRoot,
+  type RootModuleEvaluator,
   createRootEvaluator,
   listSecretVariableStrings,
 } from "./static-plan.ts";

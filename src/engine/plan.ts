@@ -5,7 +5,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Decision } from "../revision/decision.ts";
 import type { InstanceKey } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
-import type { ConfiguredCheck } from "./state/check-results.ts";
+import type { AggregateCheckResult } from "./state/check-results.ts";
 
 export interface Plan {
   readonly mode: "normal" | "destroy" | "refresh-only";
@@ -15,7 +15,7 @@ export interface Plan {
    */
   readonly isPartial?: boolean;
   /** The number of steps and hosts that a partial plan covers. */
-  readonly coverage?: Coverage;
+  readonly coverage?: SelectionCoverage;
   /** The instances in the state that a partial plan excludes. They have no action. */
   readonly leftOut?: readonly PlannedChange[];
   /**
@@ -41,7 +41,7 @@ export interface Plan {
    * The results of all configured checks and conditions. The result is unknown for those that a partial plan or a
    * destroy plan did not evaluate.
    */
-  readonly checks?: readonly ConfiguredCheck[];
+  readonly checks?: readonly AggregateCheckResult[];
   /** The time at which the plan was created, which `plantimestamp()` returns. */
   readonly planTime?: Date;
 }
@@ -50,13 +50,13 @@ export interface Plan {
  * The planned changes of one resource, streamed while planning is still in progress. Deletions and replacements are
  * held back until the plan is complete, because another resource may turn out to manage the same object.
  */
-export type PlanPart = Pick<Plan, "mode" | "variables" | "changes">;
+export type StreamedResourceChanges = Pick<Plan, "mode" | "variables" | "changes">;
 
 /**
  * The selected and total numbers of steps and hosts. A step or host counts as selected if any of its instances is
  * selected.
  */
-export type Coverage = Readonly<
+export type SelectionCoverage = Readonly<
   Record<"steps" | "hosts", { readonly chosen: number; readonly all: number }>
 > & {
   /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
@@ -64,7 +64,7 @@ export type Coverage = Readonly<
 };
 
 /** The metadata that the state stores with an instance's object. */
-export interface PriorInstance {
+export interface PriorInstanceMetadata {
   readonly schemaVersion: number;
   readonly tainted: boolean;
   /** The addresses of the resources that the instance depends on. */
@@ -113,7 +113,7 @@ export interface PlannedChange {
   /** Whether an attempt to read the instance failed, so that its actual state is unknown. */
   readonly unreached?: boolean;
   /** The instance's metadata from the state. It is absent if the instance is not in the state. */
-  readonly prior?: PriorInstance;
+  readonly prior?: PriorInstanceMetadata;
   /** The stored object before the refresh. It is present only if the refresh found a difference. */
   readonly stored?: Value;
   /** The object after the refresh, or a null value for a create. Sensitive parts are marked. */
@@ -145,7 +145,7 @@ export const planHasChanges = (plan: Plan): boolean =>
  */
 export function narrowPlan(
   plan: Plan,
-  coverage: Coverage | undefined,
+  coverage: SelectionCoverage | undefined,
   isChosen: (address: string) => boolean,
 ): Plan {
   if (coverage === undefined) return plan;

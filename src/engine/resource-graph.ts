@@ -6,12 +6,12 @@ import type { ProviderSchema } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { Problems } from "./evaluate/problems.ts";
-import { getInstanceSubject, type InstanceSubject } from "./evaluate/resources/subject.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
+import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/subject.ts";
 import { computeTransitiveClosure } from "./graph/order.ts";
 
 export interface GraphNode {
-  readonly subject: InstanceSubject;
+  readonly subject: InstanceIdentity;
   /** The addresses of the resource's direct dependencies, omitting any that another dependency already implies. */
   readonly after: readonly string[];
 }
@@ -24,7 +24,7 @@ export function buildResourceGraph(
   readonly graph: ReadonlyMap<string, GraphNode>;
   readonly diagnostics: readonly Diagnostic[];
 } {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const { resources } = loadForEvaluation(

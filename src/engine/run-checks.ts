@@ -2,7 +2,7 @@
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
 import type { LoadedConfiguration } from "./evaluate/load.ts";
-import type { Problems } from "./evaluate/problems.ts";
+import type { DiagnosticCollector } from "./evaluate/problems.ts";
 import { sortTopologically } from "./graph/order.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { StateFile } from "./state/state.ts";
@@ -14,7 +14,7 @@ import type { StateFile } from "./state/state.ts";
 export function checkForDeadlock(
   loaded: LoadedConfiguration,
   decided: PlanningResult,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   if (decided.hostSchedules.size === 0) return;
   const groups = buildTaskGroups({ ...decided, loaded });
@@ -34,7 +34,7 @@ export function checkForDeadlock(
  * Reports an error if the state contains resources of other providers, which the embedded engine can neither update nor
  * destroy.
  */
-export function checkForForeignResources({ foreign }: StateFile, problems: Problems): void {
+export function checkForForeignResources({ foreign }: StateFile, problems: DiagnosticCollector): void {
   const managed = foreign.filter(({ mode }) => mode === "managed").map(({ address }) => address);
   if (managed.length === 0) return;
   problems.report(

@@ -1,19 +1,19 @@
 /** @module The options of a run, and their conversion to and from the options in a saved plan. */
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
-import type { Problems } from "./evaluate/problems.ts";
+import type { DiagnosticCollector } from "./evaluate/problems.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
-import type { Plan, PlanPart } from "./plan.ts";
+import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
-import type { PlannedOptions, SavedPlan } from "./saved/saved-plan.ts";
-import { normalizeSelection, type SelectionNames } from "./select/names.ts";
+import type { SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
+import { normalizeSelection, type RunFilterOptions } from "./select/names.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /** The default maximum number of instances that are applied concurrently. */
 export const defaultParallelism = 64;
 
-export interface RunOptions extends SelectionNames {
+export interface RunOptions extends RunFilterOptions {
   readonly configuration: Configuration;
   readonly provider: Provider;
   /** The raw values of input variables, lowest precedence first. See {@link VariableInput}. */
@@ -31,7 +31,7 @@ export interface RunOptions extends SelectionNames {
   readonly lockTimeout: number;
   readonly events: EventSink;
   /** Called as soon as each resource has been planned. Planning may still fail afterwards. */
-  readonly onPlanned?: ((part: PlanPart) => void) | undefined;
+  readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;
   /** The maximum number of instances that are applied concurrently. */
   readonly parallelism: number;
   /**
@@ -49,7 +49,7 @@ export interface RunOptions extends SelectionNames {
 export function withSavedOptions(
   current: RunOptions,
   { options }: SavedPlan,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): RunOptions {
   // Copy only these options. Otherwise a tampered plan file could override others, such as `statePath`.
   const { mode, refresh, replace } = options;
@@ -63,7 +63,7 @@ export function withSavedOptions(
 }
 
 /** Returns the options of a run that are stored in a saved plan. */
-export const getOptionsToSave = (options: RunOptions): PlannedOptions => ({
+export const getOptionsToSave = (options: RunOptions): SavedPlanOptions => ({
   mode: options.mode,
   refresh: options.refresh,
   replace: options.replace ?? [],

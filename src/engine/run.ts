@@ -5,7 +5,7 @@ import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { getInstanceSubject } from "./evaluate/resources/subject.ts";
 import { buildPlan } from "./plan/build-plan.ts";
@@ -18,7 +18,7 @@ import {
   applySelectedMoves,
   collectMovedBlocks,
   type MovedInstance,
-  type MovedState,
+  type StateAfterMoves,
 } from "./plan/stored/moves.ts";
 import type { Plan } from "./plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "./run-checks.ts";
@@ -30,17 +30,17 @@ import {
 } from "./saved/recording.ts";
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
-import { createSelection, type Selection } from "./select/selection.ts";
+import { createSelection, type InstanceSelection } from "./select/selection.ts";
 import { toBackend } from "./state/file-backend.ts";
-import type { Lock, LockResult } from "./state/lock.ts";
+import type { LockResult, StateFileLock } from "./state/lock.ts";
 import { openStore } from "./state/open-store.ts";
-import type { State } from "./state/state.ts";
+import type { MutableState } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import type { StateStore } from "./state/store.ts";
 import { type InstanceFilter, validateSample } from "./validate.ts";
 
 /** A planned run. It holds the state lock from planning until {@link close} is called. */
-export interface Run {
+export interface PlanApplyRun {
   /** The plan, or undefined if planning failed. */
   readonly plan: Plan | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -63,12 +63,12 @@ export interface Run {
 
 /**
  * Loads the configuration, locks the state, reads the hosts and creates a plan. Hosts and the state are not modified
- * before {@link Run.apply}, except that the journal of a killed run is merged into the state. Problems with the
+ * before {@link PlanApplyRun.apply}, except that the journal of a killed run is merged into the state. Problems with the
  * configuration, the state or a host are returned as diagnostics and never reject the promise.
  */
-export async function startRun(requested: RunOptions): Promise<Run> {
+export async function startRun(requested: RunOptions): Promise<PlanApplyRun> {
   const { saved } = requested;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
   const { configuration, provider, variables } = options;
   const planTime = saved?.planTime ?? new Date();
@@ -108,9 +108,9 @@ async function lockState(
 async function planUnderLock(
   options: RunOptions,
   loaded: LoadedConfiguration,
-  { lock, backend }: { readonly lock: Lock; readonly backend: StateBackend },
-  problems: Problems,
-): Promise<Run> {
+  { lock, backend }: { readonly lock: StateFileLock; readonly backend: StateBackend },
+  problems: DiagnosticCollector,
+): Promise<PlanApplyRun> {
   const { saved, mode } = options;
   const { store, problem, warnings = [] } = await openStore(backend);
   problems.reportAll(problem === undefined ? warnings : [problem]);
@@ -155,8 +155,8 @@ async function prepareState(
   options: RunOptions,
   loaded: LoadedConfiguration,
   store: StateStore,
-  problems: Problems,
-): Promise<MovedState & StateWithImports & Pick<PlanningOptions, "validated">> {
+  problems: DiagnosticCollector,
+): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
   const isSelected = createInstanceFilter(options, loaded, moved.state);
@@ -175,8 +175,8 @@ function applyMoves(
   options: RunOptions,
   loaded: LoadedConfiguration,
   { state }: StateStore,
-  problems: Problems,
-): MovedState {
+  problems: DiagnosticCollector,
+): StateAfterMoves {
   const everywhere = applyCountMoves(
     applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
     loaded,
@@ -193,7 +193,7 @@ const createPlanSaver =
     { planTime }: LoadedConfiguration,
     { identity }: StateStore,
     { responses }: RecordingProvider,
-  ): NonNullable<Run["save"]> =>
+  ): NonNullable<PlanApplyRun["save"]> =>
   (path) =>
     writeSavedPlan(path, {
       state: identity,
@@ -205,7 +205,7 @@ const createPlanSaver =
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
 const createMoveFilter =
-  (selection: Selection, { resources }: LoadedConfiguration) =>
+  (selection: InstanceSelection, { resources }: LoadedConfiguration) =>
   ({ from, to }: MovedInstance): boolean =>
     [from, { resource: resourceAddress(to), key: to.key }].some(({ resource, key }) =>
       selection.includes(resource, getInstanceSubject(resources.get(resource)?.resource, resource, key)),
@@ -215,7 +215,7 @@ const createMoveFilter =
 function createInstanceFilter(
   options: RunOptions,
   loaded: LoadedConfiguration,
-  state: State,
+  state: MutableState,
 ): InstanceFilter {
   const selection = createSelection(options, loaded, state, options.mode);
   return (resource, key, expansion) =>
@@ -228,10 +228,10 @@ function createInstanceFilter(
 function createPlannedRun(
   options: RunOptions,
   loaded: LoadedConfiguration,
-  lock: Lock,
+  lock: StateFileLock,
   store: StateStore,
   decided: PlanningResult,
-): Run {
+): PlanApplyRun {
   const { provider, events, parallelism, signal } = options;
   let applied = false;
   return {
@@ -247,7 +247,7 @@ function createPlannedRun(
 }
 
 /** Returns a run without a plan, for use when planning has failed. */
-const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: Lock): Run => ({
+const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: StateFileLock): PlanApplyRun => ({
   plan: undefined,
   diagnostics,
   apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),

@@ -14,13 +14,13 @@ import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { loadVariables, readVariableConstraint } from "./evaluate/variables/variables.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import {
-  type HostsOptions,
+  type HostValidationOptions,
   loadTolerantly,
   type ValidateOptions,
   validateConfiguration,
@@ -60,7 +60,7 @@ export function buildStaticPlan(options: ValidateOptions): {
       });
     },
   );
-  const { variables } = loadTolerantly(options, new Problems()).evalContext;
+  const { variables } = loadTolerantly(options, new DiagnosticCollector()).evalContext;
   return {
     plan: { mode: "normal", changes, variables, outputs: [], diagnostics: [], stateChanged: false },
     diagnostics,
@@ -68,7 +68,7 @@ export function buildStaticPlan(options: ValidateOptions): {
 }
 
 /** A function that evaluates an expression in the root module. Resource attributes evaluate to unknown values. */
-export type EvaluateInRoot = (expression: Expression) => {
+export type RootModuleEvaluator = (expression: Expression) => {
   readonly value: Value;
   readonly diagnostics: readonly Diagnostic[];
 };
@@ -78,8 +78,11 @@ export type EvaluateInRoot = (expression: Expression) => {
  *
  * @param plan a plan whose variables take precedence over `options.variables`, because a saved plan has its own values
  */
-export function createRootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables">): EvaluateInRoot {
-  const { evalContext } = loadTolerantly(options, new Problems());
+export function createRootEvaluator(
+  options: HostValidationOptions,
+  plan: Pick<Plan, "variables">,
+): RootModuleEvaluator {
+  const { evalContext } = loadTolerantly(options, new DiagnosticCollector());
   const variables = new Map(evalContext.variables);
   for (const [name, value] of plan.variables ?? []) {
     const declared = options.configuration.variables.get(name);
@@ -106,7 +109,7 @@ export function listSecretVariableStrings(
   inputs: readonly VariableInput[],
 ): readonly string[] {
   // The operation that uses the variables reports invalid values.
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const declared = configuration.variables;
   const functions = createFunctions(configuration.directory, { planTime: new Date() });
   const constraints = new Map(

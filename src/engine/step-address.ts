@@ -4,11 +4,11 @@ import { splitResourceName } from "../compiler/index.ts";
 import {
   formatAddress,
   formatModulePath,
-  type HostKey,
   type InstanceKey,
   inModule,
   parseAddress,
   parseModule,
+  type StepInstanceKeyParts,
   splitHostKey,
   splitResourceAddress,
   withKey,
@@ -16,7 +16,7 @@ import {
 import type { StepIdentity } from "../values/step-name.ts";
 
 /** The name of a step or handler, and the name of its circuit. */
-export interface MemberName {
+export interface StepOrHandlerName {
   readonly circuit: string;
   readonly member: string;
 }
@@ -38,7 +38,7 @@ export function subjectFromAddress(address: string): StepIdentity {
  */
 export function originFromAddress(
   address: string,
-): (MemberName & { readonly role: "step" | "handler" }) | undefined {
+): (StepOrHandlerName & { readonly role: "step" | "handler" }) | undefined {
   const { module, type, name } = splitResourceAddress(address);
   const names = splitResourceName(name);
   return (
@@ -50,7 +50,10 @@ export function originFromAddress(
  * Prefixes the name of a step or handler with the module calls in a module address, as in `site["blog"]/root`. Only the
  * compiler generates module names of the form `CIRCUIT__NAME`, so such a name identifies a call in a circuit.
  */
-export function qualifyByModuleAddress({ circuit, member }: MemberName, address: string): MemberName {
+export function qualifyByModuleAddress(
+  { circuit, member }: StepOrHandlerName,
+  address: string,
+): StepOrHandlerName {
   const modules = address.includes("__") ? (parseModule(address) ?? []) : [];
   const last = modules.at(-1);
   const call = last && splitResourceName(last.name);
@@ -62,5 +65,5 @@ export function qualifyByModuleAddress({ circuit, member }: MemberName, address:
 }
 
 /** Splits an instance key into the host name and the step's `for_each` key. */
-export const parseHostKey = (key: InstanceKey): HostKey | undefined =>
+export const parseHostKey = (key: InstanceKey): StepInstanceKeyParts | undefined =>
   typeof key === "string" ? splitHostKey(key) : undefined;

@@ -11,7 +11,11 @@ import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { addFailingHosts } from "./evaluate/failing-hosts.ts";
-import { checkCircuitHosts, findUsableHosts, type UsableHosts } from "./evaluate/hosts/circuit-hosts.ts";
+import {
+  checkCircuitHosts,
+  findUsableHosts,
+  type InvalidHostOverrides,
+} from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
 import { checkRunOnHost } from "./evaluate/hosts/run-on.ts";
@@ -20,26 +24,26 @@ import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
 import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { type InstanceBindings, unknownBindings } from "./evaluate/names/instance-bindings.ts";
-import { PhaseValues } from "./evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "./evaluate/names/phase-values.ts";
 import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { createUnknownNameResolver } from "./evaluate/names/unknown-names.ts";
-import { Problems } from "./evaluate/problems.ts";
+import { DiagnosticCollector } from "./evaluate/problems.ts";
 import {
-  type Expansion,
   expandResource,
   getInstanceBindings,
+  type InstanceExpansion,
   listInstanceKeys,
 } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { ResourceAccess } from "./evaluate/resources/resource-values.ts";
-import { getInstanceSubject, type InstanceSubject } from "./evaluate/resources/subject.ts";
+import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/subject.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { withoutSecrets } from "./evaluate/without-secrets.ts";
 import { createInstanceReporter } from "./plan/instance-reporter.ts";
 import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import { type ConfiguredObject, evaluateInstanceConfig } from "./plan/plan-instance.ts";
+import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/plan-instance.ts";
 import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {
@@ -64,13 +68,13 @@ export function validateConfiguration(
   visit?: InstanceVisitor,
 ): readonly Diagnostic[] {
   const { configuration, provider } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const loaded = loadTolerantly(options, problems);
-  const providerProblems = new Problems();
+  const providerProblems = new DiagnosticCollector();
   configureProvider(configuration, loaded.evalContext, provider, providerProblems);
   problems.reportAll(providerProblems.all);
   checkRootVariables(loaded.evalContext, options.variables, problems);
-  const values = new PhaseValues();
+  const values = new ResourceValueStore();
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   checkRollouts(loaded, scopes, problems);
   checkImports(loaded, problems);
@@ -107,13 +111,13 @@ export function withUnreadVariables(
 /** A callback that receives each instance that could be evaluated. */
 type InstanceVisitor = (
   loaded: LoadedResource,
-  subject: InstanceSubject,
+  subject: InstanceIdentity,
   key: InstanceKey,
-  object: ConfiguredObject,
+  object: EvaluatedInstanceConfig,
 ) => void;
 
 /** A predicate that checks whether an instance is selected, given its resource address and key. */
-export type InstanceFilter = (resource: string, key: InstanceKey, expansion?: Expansion) => boolean;
+export type InstanceFilter = (resource: string, key: InstanceKey, expansion?: InstanceExpansion) => boolean;
 
 /**
  * The number of instances to validate before contacting hosts: the overall budget, and the minimum per resource. A
@@ -132,8 +136,8 @@ export function validateSample(
   loaded: LoadedConfiguration,
   provider: Provider,
   isSelected: InstanceFilter,
-  found: Problems,
-): ReadonlyMap<string, ConfiguredObject> {
+  found: DiagnosticCollector,
+): ReadonlyMap<string, EvaluatedInstanceConfig> {
   const { inAll, ofEach } = sampleSize;
   const most = Math.max(ofEach, Math.floor(inAll / Math.max(1, loaded.resources.size)));
   const seen = new Map<string, number>();
@@ -153,16 +157,20 @@ export function validateSample(
 }
 
 function validateSelected(loaded: LoadedConfiguration, provider: Provider, isSelected: InstanceFilter) {
-  const problems = new Problems();
-  const validated = new Map<string, ConfiguredObject>();
-  const values = new PhaseValues();
+  const problems = new DiagnosticCollector();
+  const validated = new Map<string, EvaluatedInstanceConfig>();
+  const values = new ResourceValueStore();
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   checkRollouts(loaded, scopes, problems);
   validateResources(loaded, values, { scopes, provider, problems, validated }, isSelected);
   return { problems, validated };
 }
 
-function checkRollouts(loaded: LoadedConfiguration, scopes: ScopeFactory, problems: Problems): void {
+function checkRollouts(
+  loaded: LoadedConfiguration,
+  scopes: ScopeFactory,
+  problems: DiagnosticCollector,
+): void {
   for (const { circuit, module } of loaded.circuits.values())
     if (circuit.rollout !== undefined)
       checkRollout(circuit, getInventory(loaded), scopes.scope({}, undefined, module), problems);
@@ -171,18 +179,18 @@ function checkRollouts(loaded: LoadedConfiguration, scopes: ScopeFactory, proble
 interface ValidationContext {
   readonly scopes: ScopeFactory;
   readonly provider: Provider;
-  readonly problems: Problems;
+  readonly problems: DiagnosticCollector;
   /**
    * Caches validated configurations for planning to reuse, keyed by instance address. Configurations that depend on
    * other resources or on the state are not cached.
    */
-  readonly validated?: Map<string, ConfiguredObject>;
+  readonly validated?: Map<string, EvaluatedInstanceConfig>;
   readonly visit?: InstanceVisitor | undefined;
 }
 
 function validateResources(
   loaded: LoadedConfiguration,
-  values: PhaseValues,
+  values: ResourceValueStore,
   context: ValidationContext,
   isSelected: InstanceFilter = () => true,
 ): readonly PlannedInstance[] {
@@ -200,7 +208,7 @@ function validateResources(
   return holders;
 }
 
-export type HostsOptions = Omit<ValidateOptions, "provider"> & {
+export type HostValidationOptions = Omit<ValidateOptions, "provider"> & {
   readonly provider: Pick<ValidateOptions["provider"], "schema">;
 };
 
@@ -208,10 +216,10 @@ export type HostsOptions = Omit<ValidateOptions, "provider"> & {
  * Validates the host settings of all circuits. The configuration must have compiled without errors, and may target any
  * engine.
  */
-export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
-  const ignoredProblems = new Problems();
+export function validateHosts(options: HostValidationOptions): readonly Diagnostic[] {
+  const ignoredProblems = new DiagnosticCollector();
   const { modules, evalContext } = loadTolerantly(options, ignoredProblems);
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   checkCircuitHosts(modules, evalContext, options.provider.schema, problems);
   return problems.all;
 }
@@ -221,8 +229,8 @@ export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
  * support.
  */
 export function loadTolerantly(
-  { configuration, provider: { schema }, variables }: HostsOptions,
-  problems: Problems,
+  { configuration, provider: { schema }, variables }: HostValidationOptions,
+  problems: DiagnosticCollector,
 ): LoadedConfiguration {
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
@@ -245,9 +253,9 @@ export function loadTolerantly(
   return { ...loaded, evalContext: { ...evalContext, elsewhere: withHosts(hosts, elsewhere) } };
 }
 
-type FallbackResolver = NonNullable<EvaluationContext["elsewhere"]>;
+type FallbackNameResolver = NonNullable<EvaluationContext["elsewhere"]>;
 
-function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackResolver {
+function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackNameResolver {
   const unknown = new Map(
     modules.map(({ configuration }) => [configuration, createUnknownNameResolver(configuration)]),
   );
@@ -256,7 +264,7 @@ function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackReso
 
 /** Wraps a name resolver so that the locals which hold circuit hosts resolve to the given values. */
 const withHosts =
-  (hosts: UsableHosts, otherwise: FallbackResolver): FallbackResolver =>
+  (hosts: InvalidHostOverrides, otherwise: FallbackNameResolver): FallbackNameResolver =>
   (root, steps, module) => {
     const [first] = steps;
     const value =
@@ -268,8 +276,8 @@ const withHosts =
 function tryExpandResource(
   { resource, module }: LoadedResource,
   scopes: ScopeFactory,
-  problems: Problems,
-): Expansion | "unknown" {
+  problems: DiagnosticCollector,
+): InstanceExpansion | "unknown" {
   const { forEach, count } = resource;
   const expression = forEach ?? count;
   const scope = scopes.scope({}, undefined, module);
@@ -283,17 +291,17 @@ function tryExpandResource(
   return expansion ?? "unknown";
 }
 
-interface Instance {
+interface InstanceToValidate {
   readonly key: InstanceKey;
   readonly self: InstanceBindings;
   /** The resource's expansion, or undefined for a placeholder instance. */
-  readonly expansion?: Expansion;
+  readonly expansion?: InstanceExpansion;
 }
 
 /**
  * Returns the instances to validate. If none are known, returns one placeholder whose `each` and `count` are unknown.
  */
-function listInstancesToValidate(expansion: Expansion | "unknown"): readonly Instance[] {
+function listInstancesToValidate(expansion: InstanceExpansion | "unknown"): readonly InstanceToValidate[] {
   const known = expansion === "unknown" ? [] : listInstanceKeys(expansion);
   if (expansion !== "unknown" && known.length > 0)
     return known.map((key) => ({ key, self: getInstanceBindings(expansion, key), expansion }));
@@ -303,7 +311,7 @@ function listInstancesToValidate(expansion: Expansion | "unknown"): readonly Ins
 /** Validates one instance, and returns the object that it manages if the object's identity is known. */
 function validateInstance(
   loaded: LoadedResource,
-  { key, self, expansion }: Instance,
+  { key, self, expansion }: InstanceToValidate,
   { scopes, provider, problems, validated, visit }: ValidationContext,
   share: ValueInterner,
 ): readonly PlannedInstance[] {

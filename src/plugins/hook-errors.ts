@@ -3,13 +3,13 @@
  */
 
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { describeErrorLocation, ExternalCodeError } from "../diagnostics/internal-error.ts";
+import { describeErrorLocation, ThirdPartyCodeError } from "../diagnostics/internal-error.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Wraps the hooks of a plug-in's kind (resource type), so that their exceptions become an `ExternalCodeError` that
+ * Wraps the hooks of a plug-in's kind (resource type), so that their exceptions become an `ThirdPartyCodeError` that
  * names the plug-in. The error shows where the exception was thrown, but omits its message, which may contain a secret.
  * Functions that a hook returns are not wrapped.
  *
@@ -18,7 +18,7 @@ import type { Kind } from "../resources/framework/kind.ts";
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {
   const fault = (error: unknown) => {
     const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${describeErrorLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
-    return new ExternalCodeError({
+    return new ThirdPartyCodeError({
       ...errorDiagnostic("plugin-failed", "Plug-in failed", detail),
       cause: error,
     });

@@ -9,7 +9,7 @@ import { quoted } from "../diagnostics/quoted.ts";
 import { sanitizeLine } from "../diagnostics/terminal-text.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
-import { checkPluginsAllowed, type Environment, type PluginContext } from "./permission.ts";
+import { checkPluginsAllowed, type EnvironmentVariables, type PluginLoadContext } from "./permission.ts";
 import { validateExportedKinds } from "./plugin-kinds.ts";
 import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
@@ -31,7 +31,7 @@ export interface LoadedPlugins {
 interface SharedPlugins {
   readonly set: PluginSet;
   readonly problems: Promise<readonly Diagnostic[]>;
-  readonly runs: Set<PluginContext>;
+  readonly runs: Set<PluginLoadContext>;
 }
 
 const pluginsByDirectory = new Map<string, SharedPlugins>();
@@ -44,7 +44,7 @@ const pluginsByDirectory = new Map<string, SharedPlugins>();
  */
 export async function loadPlugins(
   directory: string,
-  environment: Environment,
+  environment: EnvironmentVariables,
   refused?: string,
 ): Promise<LoadedPlugins> {
   const run = { directory: resolve(directory), environment, refused };
@@ -60,14 +60,14 @@ export async function loadPlugins(
   };
 }
 
-function loadSharedPlugins(context: PluginContext): SharedPlugins {
+function loadSharedPlugins(context: PluginLoadContext): SharedPlugins {
   const set = new PluginSet();
   const shared: SharedPlugins = { set, problems: addPlugins(context, set), runs: new Set() };
   pluginsByDirectory.set(context.directory, shared);
   return shared;
 }
 
-async function addPlugins(context: PluginContext, set: PluginSet): Promise<readonly Diagnostic[]> {
+async function addPlugins(context: PluginLoadContext, set: PluginSet): Promise<readonly Diagnostic[]> {
   const settings = readSettings(context.directory);
   if (!("plugins" in settings)) return [settings];
   const programs = Object.keys(settings.programs).filter((name) => name.startsWith(resourcePrefix));

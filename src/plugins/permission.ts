@@ -5,14 +5,14 @@
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** The context in which a run loads plug-ins. */
-export interface PluginContext {
+export interface PluginLoadContext {
   /** The configuration directory, which contains `conn3x.json` and the lock file. */
   readonly directory: string;
   /** The environment that Conn3x was started with. */
-  readonly environment: Environment;
+  readonly environment: EnvironmentVariables;
   /** The reason why plug-ins must not run even if the environment allows them, such as `-no-exec is set`. */
   readonly refused?: string | undefined;
 }
@@ -20,7 +20,7 @@ export interface PluginContext {
 /** Returns an error diagnostic if the named plug-ins are not allowed to run, and undefined otherwise. */
 export function checkPluginsAllowed(
   names: readonly string[],
-  { environment, refused }: PluginContext,
+  { environment, refused }: PluginLoadContext,
 ): Diagnostic | undefined {
   if (names.length === 0 || (refused === undefined && environment.CONN3X_PLUGINS === "allow"))
     return undefined;

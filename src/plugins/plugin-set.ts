@@ -5,18 +5,18 @@
 
 import type { Kind } from "../resources/framework/kind.ts";
 import { addKind, removeKind } from "../resources/index.ts";
-import type { BlockingPlugin } from "./program/blocking-plugin.ts";
+import type { SynchronousPluginClient } from "./program/blocking-plugin.ts";
 
 export class PluginSet {
   readonly #types: string[] = [];
-  readonly #processes: BlockingPlugin[] = [];
+  readonly #processes: SynchronousPluginClient[] = [];
 
   addKind(kind: Kind): void {
     addKind(kind);
     this.#types.push(kind.type);
   }
 
-  addProcess(plugin: BlockingPlugin): void {
+  addProcess(plugin: SynchronousPluginClient): void {
     this.#processes.push(plugin);
   }
 

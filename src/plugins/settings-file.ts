@@ -21,10 +21,10 @@ export interface PluginSettings {
    */
   readonly plugins: readonly string[];
   /** The settings of executable plug-ins, keyed by a name such as `conn3x-resource-motd`. */
-  readonly programs: Readonly<Record<string, ProgramSettings>>;
+  readonly programs: Readonly<Record<string, ExecutablePluginSettings>>;
 }
 
-export interface ProgramSettings {
+export interface ExecutablePluginSettings {
   /**
    * The allowlist of environment variables for the plug-in. A variable is passed only if the plug-in also declares it.
    */

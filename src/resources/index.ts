@@ -210,7 +210,7 @@ export function removeKind(type: string): void {
 
 // Exported individually because the provider, the compiler and the analyzers have special handling for these resource
 // types.
-export { findEffectiveRule, type Rule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
+export { findEffectiveRule, type FirewallRule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 
 /** All data sources, keyed by type (such as `conn3x_file`). */

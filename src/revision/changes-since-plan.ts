@@ -9,7 +9,7 @@ import { findContradiction } from "./plan-consistency.ts";
 import type { ObjectFields } from "./proposed-object.ts";
 
 /** The versions of an object that are compared to detect changes since the plan. */
-export interface PlanSnapshots {
+export interface PlanAndApplySnapshots {
   /** The object as it was read during planning. */
   readonly prior: ObjectFields;
   /** The planned object, or undefined if the object is deleted, including as part of a replacement. */
@@ -29,7 +29,7 @@ export interface PlanSnapshots {
  */
 export function findChangesSincePlan(
   schema: BlockSchema,
-  { prior, planned, now }: PlanSnapshots,
+  { prior, planned, now }: PlanAndApplySnapshots,
 ): readonly string[] | undefined {
   if (now === undefined) return planned === undefined ? undefined : [];
   const externallyManaged = findExternallyManagedSettings(schema, planned, prior);

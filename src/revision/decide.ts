@@ -14,7 +14,7 @@ import { substituteIgnoredSettings } from "./drift-policy.ts";
 import { compareObjects, getRootName, type ObjectComparison } from "./object-comparison.ts";
 import { getFields, isEquivalentOnHost, type ObjectFields, proposeFields } from "./proposed-object.ts";
 import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from "./reasons.ts";
-import { type DiffInstance, type DiffOutcome, ResourceDiff } from "./resource-diff.ts";
+import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {
   differingPaths,
@@ -63,7 +63,7 @@ export interface ChangeContext {
 }
 
 /** The data from which {@link decide} plans one instance. */
-export interface DecisionInput {
+export interface PlanDecisionInput {
   /** The configured object, in which unset attributes are null. */
   readonly config: Value;
   /** The refreshed object, including any drift. It is null if the instance is not in the state. */
@@ -97,7 +97,7 @@ export interface DecisionInput {
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
-export interface DecisionResult {
+export interface PlanDecisionResult {
   readonly planned: Value;
   readonly decision: Decision;
   readonly diagnostics: readonly Diagnostic[];
@@ -109,7 +109,7 @@ export interface DecisionResult {
  *
  * @throws RangeError if the kind's `changed` hook returns an invalid action
  */
-export function decide(kind: PlannableKind, input: DecisionInput): DecisionResult {
+export function decide(kind: PlannableKind, input: PlanDecisionInput): PlanDecisionResult {
   const config = getFields(input.config)!;
   const prior = getFields(input.prior);
   if (kind.role === "step" && isSkippedByCondition(config) === true)
@@ -121,7 +121,7 @@ export function decide(kind: PlannableKind, input: DecisionInput): DecisionResul
 }
 
 /** Plans the deletion of an instance that is no longer in the configuration. */
-export function decideDelete(prior: Value, reason: Reason): DecisionResult {
+export function decideDelete(prior: Value, reason: Reason): PlanDecisionResult {
   return {
     planned: nullValue(prior.type),
     diagnostics: [],
@@ -135,7 +135,7 @@ function decideCreate(
   kind: PlannableKind,
   config: ObjectFields,
   prior: ObjectFields | undefined,
-): DecisionResult {
+): PlanDecisionResult {
   const noIgnoredSettings = new Set<string>();
   const { planned, diagnostics } = runPlanHook(kind, config, {
     prior: undefined,
@@ -153,8 +153,8 @@ function decideCreate(
 function decideSkipped(
   schema: ResourceSchema,
   config: ObjectFields,
-  { prior }: DecisionInput,
-): DecisionResult {
+  { prior }: PlanDecisionInput,
+): PlanDecisionResult {
   const stored = getFields(prior);
   const planned = planSkippedFields(schema, config, stored);
   const paths = stored === undefined ? [] : differingPaths(stored, planned);
@@ -173,10 +173,10 @@ function decideSkipped(
 
 function decideExisting(
   kind: PlannableKind,
-  input: DecisionInput,
+  input: PlanDecisionInput,
   config: ObjectFields,
   prior: ObjectFields,
-): DecisionResult {
+): PlanDecisionResult {
   const applied = getFields(input.lastApplied) ?? prior;
   const { writeOnlyEdits = [] } = input;
   const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
@@ -239,7 +239,7 @@ function collectReasons(
   schema: BlockSchema,
   action: ChangeAction,
   comparison: ObjectComparison,
-  { requiresReplace, others, unsettled, imported }: ReasonInputs,
+  { requiresReplace, others, unsettled, imported }: ChangeReasonInputs,
 ): readonly Reason[] {
   const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
   // If the `changed` hook requested the replacement, `revision` is reported to the engine as the attribute that forces
@@ -251,7 +251,7 @@ function collectReasons(
   return [...own(updateReasons(comparison, unsettled)), ...others];
 }
 
-interface ReasonInputs {
+interface ChangeReasonInputs {
   readonly requiresReplace: readonly Path[];
   /** The reasons that are caused by changes to dependencies. */
   readonly others: readonly Reason[];
@@ -266,9 +266,9 @@ interface ReasonInputs {
 function runPlanHook(
   kind: PlannableKind,
   config: ObjectFields,
-  before: Pick<DiffInstance, "prior" | "applied" | "externallyManaged" | "exact">,
+  before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact">,
   elsewhere = false,
-): DiffOutcome {
+): PlanHookResult {
   const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);
   const diff = new ResourceDiff({ type: kind.type, schema: kind.schema, config, ...before }, proposed);
   kind.plan?.(diff);
@@ -301,7 +301,7 @@ function findReplacementPaths(
 
 function chooseAction(
   kind: PlannableKind,
-  { dependencies = [], sensitive = [] }: DecisionInput,
+  { dependencies = [], sensitive = [] }: PlanDecisionInput,
   applied: ObjectFields,
   planned: ObjectFields,
   comparison: ObjectComparison,

@@ -25,9 +25,9 @@ export interface DependencyChange {
 /** The action that a resource type's `changed` hook chooses for an existing object (rule X1). */
 export type ChangeAction = "none" | "update" | "replace";
 
-export type Action = "none" | "create" | "update" | "replace" | "delete";
+export type InstancePlanAction = "none" | "create" | "update" | "replace" | "delete";
 
-export type ReasonKind =
+export type ChangeReasonKind =
   /** The instance is not in the state yet. */
   | "create"
   /** The configuration was edited. */
@@ -58,7 +58,7 @@ export type ReasonKind =
   | "destroy";
 
 export interface Reason {
-  readonly kind: ReasonKind;
+  readonly kind: ChangeReasonKind;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];
   /** Set on a `gone` reason if the host has been replaced by another machine. */
@@ -70,7 +70,7 @@ export interface Reason {
 }
 
 /** The reason why an object is left on its host when its instance is removed. */
-export type KeepReason =
+export type KeepOnHostReason =
   /** The resource type manages nothing on the host, so there is nothing to delete. */
   | "no_object"
   /** The step sets `on_remove = "keep"`. */
@@ -101,7 +101,7 @@ export interface ContentChange {
 
 /** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {
-  readonly action: Action;
+  readonly action: InstancePlanAction;
   /** The reasons for the action, with the main reason first. The list is empty if the action is `none`. */
   readonly reasons: readonly Reason[];
   /** The differences between the last applied object and the configuration. */
@@ -141,7 +141,7 @@ export interface Decision {
    * The reason why the object stays on the host after a delete, a replacement, or an update in which `when` becomes
    * false. It is undefined if the object is removed.
    */
-  readonly keeps?: KeepReason;
+  readonly keeps?: KeepOnHostReason;
   /**
    * Whether a replacement creates the new object before it deletes the old one. By default, the old object is deleted
    * first.

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { Action, Decision, Reason } from "./decision.ts";
+import type { Decision, InstancePlanAction, Reason } from "./decision.ts";
 import { type ReferencedInstance, withCauses } from "./dependency-causes.ts";
 
-const decision = (action: Action, ...reasons: Reason[]): Decision => ({
+const decision = (action: InstancePlanAction, ...reasons: Reason[]): Decision => ({
   action,
   reasons,
   edits: [],

@@ -13,7 +13,7 @@ import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";
 
 /** The configured, observed (`prior`), last applied and planned versions of one object. */
-export interface ComparisonInput {
+export interface ObjectComparisonInput {
   readonly config: ObjectFields;
   readonly prior: ObjectFields;
   readonly applied: ObjectFields;
@@ -65,7 +65,7 @@ function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
  * Compares the versions of an object and determines whether it needs an update, and whether that update affects the
  * host.
  */
-export function compareObjects(schema: BlockSchema, objects: ComparisonInput): ObjectComparison {
+export function compareObjects(schema: BlockSchema, objects: ObjectComparisonInput): ObjectComparison {
   const { prior, applied, planned, externallyManaged, writeOnlyEdits = [] } = objects;
   if (prior === applied && writeOnlyEdits.length === 0 && areFieldsEqual(planned, prior)) return noDifference;
   const visibleEdits = listComparableSettings(schema, objects).flatMap((name) => {
@@ -110,7 +110,7 @@ export function compareObjects(schema: BlockSchema, objects: ComparisonInput): O
  */
 function findEquivalentEdits(
   schema: BlockSchema,
-  { prior, applied, planned, exact, sameSecrets = new Set() }: ComparisonInput,
+  { prior, applied, planned, exact, sameSecrets = new Set() }: ObjectComparisonInput,
 ): ReadonlySet<string> {
   const names = attributeEntries(schema).flatMap(([name, attribute]) => {
     const [before, after] = [applied.get(name)!, planned.get(name)!];
@@ -164,7 +164,7 @@ const hasDerivedAttributeChanged = (
  */
 function listComparableSettings(
   schema: BlockSchema,
-  { config, externallyManaged }: ComparisonInput,
+  { config, externallyManaged }: ObjectComparisonInput,
 ): readonly string[] {
   const attributes = attributeEntries(schema)
     .filter(
@@ -183,7 +183,7 @@ function listComparableSettings(
  */
 function findIndirectEdits(
   schema: BlockSchema,
-  { config, applied, planned, externallyManaged }: ComparisonInput,
+  { config, applied, planned, externallyManaged }: ObjectComparisonInput,
   edits: readonly PropertyChange[],
 ): readonly Path[] {
   const edited = new Set(edits.map(({ path }) => getRootName(path)));

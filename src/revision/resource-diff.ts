@@ -13,20 +13,20 @@ import { getPath, isWhollyKnown } from "../values/walk.ts";
 import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
-export type AttributePath<S = AnyAttributes> = Name<S> | Path;
+export type AttributePath<S = UntypedAttributeDeclarations> = DeclaredAttributeName<S> | Path;
 
 /** The fallback type for a resource type's attribute declarations if they are not known at compile time. */
-type AnyAttributes = Readonly<Record<string, Attribute<Plain>>>;
+type UntypedAttributeDeclarations = Readonly<Record<string, Attribute<Plain>>>;
 
-type Name<S> = keyof S & string;
+type DeclaredAttributeName<S> = keyof S & string;
 
 type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
 
 /** The type of the value that a name or path selects. A path may select a value of any type. */
-type SelectedValue<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
+type ValueAtPath<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
 
 /** The type of the value that a name or path selects in a stored object, which never contains unknown values. */
-type SelectedStoredValue<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
+type StoredValueAtPath<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
 
 /** Thrown if a kind's `plan` hook performs an invalid operation. It indicates a bug in the kind. */
 class PlanLogicError extends Error {
@@ -34,14 +34,14 @@ class PlanLogicError extends Error {
 }
 
 /** The result of a `plan` hook: the planned values, the paths that force a replacement, and any diagnostics. */
-export interface DiffOutcome {
+export interface PlanHookResult {
   readonly planned: Map<string, Value>;
   readonly forced: readonly Path[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /** The schema and objects of the instance that a {@link ResourceDiff} describes. */
-export interface DiffInstance {
+export interface ResourceDiffInput {
   readonly type: string;
   readonly schema: BlockSchema;
   readonly config: ObjectFields;
@@ -61,7 +61,7 @@ export interface DiffInstance {
  *
  * @template S the declarations of the kind's settings, against which names and values are checked
  */
-export class ResourceDiff<S = AnyAttributes> {
+export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #type: string;
   readonly #schema: BlockSchema;
   readonly #config: ObjectFields;
@@ -74,7 +74,7 @@ export class ResourceDiff<S = AnyAttributes> {
   readonly #diagnostics: Diagnostic[] = [];
 
   /** Creates a diff that takes ownership of the proposed object `planned` and modifies it in place. */
-  constructor(instance: DiffInstance, planned: Map<string, Value>) {
+  constructor(instance: ResourceDiffInput, planned: Map<string, Value>) {
     this.#type = instance.type;
     this.#schema = instance.schema;
     this.#config = instance.config;
@@ -89,7 +89,7 @@ export class ResourceDiff<S = AnyAttributes> {
    * Checks whether a setting is externally managed. If so, the attributes derived from it should also keep their
    * observed values.
    */
-  isIgnored(name: Name<S>): boolean {
+  isIgnored(name: DeclaredAttributeName<S>): boolean {
     return this.#externallyManaged.has(name);
   }
 
@@ -99,23 +99,23 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Returns the planned value of an attribute. */
-  get<T extends AttributePath<S>>(target: T): SelectedValue<S, T> {
-    return this.#plain(this.#planned, target) as SelectedValue<S, T>;
+  get<T extends AttributePath<S>>(target: T): ValueAtPath<S, T> {
+    return this.#plain(this.#planned, target) as ValueAtPath<S, T>;
   }
 
   /** Returns the configured value of an attribute, or null if it is unset. */
-  config<T extends AttributePath<S>>(target: T): SelectedValue<S, T> {
-    return this.#plain(this.#config, target) as SelectedValue<S, T>;
+  config<T extends AttributePath<S>>(target: T): ValueAtPath<S, T> {
+    return this.#plain(this.#config, target) as ValueAtPath<S, T>;
   }
 
   /** Returns the refreshed value of an attribute, or null if there is no prior object. */
-  prior<T extends AttributePath<S>>(target: T): SelectedStoredValue<S, T> {
-    return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as SelectedStoredValue<S, T>;
+  prior<T extends AttributePath<S>>(target: T): StoredValueAtPath<S, T> {
+    return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as StoredValueAtPath<S, T>;
   }
 
   /** Returns the last applied value of an attribute, without drift, or null if there is no prior object. */
-  lastApplied<T extends AttributePath<S>>(target: T): SelectedStoredValue<S, T> {
-    return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as SelectedStoredValue<
+  lastApplied<T extends AttributePath<S>>(target: T): StoredValueAtPath<S, T> {
+    return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as StoredValueAtPath<
       S,
       T
     >;
@@ -132,7 +132,7 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Checks whether a setting changes in a way that affects the host. An edit to an equivalent value does not count. */
-  hasEffectiveChange(name: Name<S>): boolean {
+  hasEffectiveChange(name: DeclaredAttributeName<S>): boolean {
     if (!this.hasChange(name)) return false;
     const [before, after, attribute] = [
       this.#prior?.get(name),
@@ -150,17 +150,17 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Sets the planned value of a computed attribute that the configuration leaves unset. */
-  setNew<N extends Name<S>>(name: N, value: MaybeUnknown<KnownValue<S[N]>>): void {
+  setNew<N extends DeclaredAttributeName<S>>(name: N, value: MaybeUnknown<KnownValue<S[N]>>): void {
     this.#planned.set(name, fromPlain(value as Plain, this.#writable(name).type));
   }
 
   /** Marks a computed attribute as known only after apply. */
-  setNewComputed(name: Name<S>): void {
+  setNewComputed(name: DeclaredAttributeName<S>): void {
     this.#planned.set(name, unknownValue(this.#writable(name).type));
   }
 
   /** Resets a computed attribute to its prior value, or to unknown for a new object. */
-  clear(name: Name<S>): void {
+  clear(name: DeclaredAttributeName<S>): void {
     const { type } = this.#writable(name);
     this.#planned.set(name, this.#prior?.get(name) ?? unknownValue(type));
   }
@@ -184,7 +184,7 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Returns the planned object, the paths that force a replacement, and the diagnostics. */
-  outcome(): DiffOutcome {
+  outcome(): PlanHookResult {
     return { planned: this.#planned, forced: this.#forced, diagnostics: this.#diagnostics };
   }
 

@@ -10,7 +10,7 @@ import { identifierPattern } from "./strings.ts";
 export type InstanceKey = string | number | undefined;
 
 /** A module call on the path from the root module. */
-export interface ModuleStep {
+export interface ModulePathSegment {
   readonly name: string;
   readonly key: InstanceKey;
 }
@@ -18,7 +18,7 @@ export interface ModuleStep {
 /** The parsed address of a resource instance. If `key` is undefined, it may also refer to the whole resource. */
 export interface InstanceAddress {
   /** The module calls that lead to the resource, outermost first. The list is empty for the root module. */
-  readonly modules: readonly ModuleStep[];
+  readonly modules: readonly ModulePathSegment[];
   readonly type: string;
   readonly name: string;
   readonly key: InstanceKey;
@@ -110,7 +110,7 @@ const step = new RegExp(String.raw`(?<name>${identifierPattern})(?<index>${index
 export function parseAddress(text: string): InstanceAddress | undefined {
   const steps = parseSegments(text);
   if (steps === undefined) return undefined;
-  const modules: ModuleStep[] = [];
+  const modules: ModulePathSegment[] = [];
   let at = 0;
   for (; steps[at]?.name === "module" && steps[at]?.key === undefined; at += 2) {
     const call = steps[at + 1];
@@ -124,15 +124,15 @@ export function parseAddress(text: string): InstanceAddress | undefined {
 }
 
 /** Parses a module address such as `module.a["x"].module.b`. Returns undefined if the address is invalid. */
-export function parseModule(text: string): readonly ModuleStep[] | undefined {
+export function parseModule(text: string): readonly ModulePathSegment[] | undefined {
   const inside = parseAddress(`${text}.type.name`);
   return inside === undefined || inside.modules.length === 0 || inside.type !== "type"
     ? undefined
     : inside.modules;
 }
 
-function parseSegments(text: string): readonly ModuleStep[] | undefined {
-  const steps: ModuleStep[] = [];
+function parseSegments(text: string): readonly ModulePathSegment[] | undefined {
+  const steps: ModulePathSegment[] = [];
   step.lastIndex = 0;
   while (step.lastIndex < text.length) {
     const groups = step.exec(text)?.groups;
@@ -160,7 +160,7 @@ export const typeAddress = ({ mode, type }: { readonly mode?: "data"; readonly t
   mode === "data" ? `data.${type}` : type;
 
 /** The parts of a step's instance key: the host and, if the step has `for_each`, the `for_each` key. */
-export interface HostKey {
+export interface StepInstanceKeyParts {
   /** The name of the host. */
   readonly host: string;
   /** The key in the step's `for_each`, or undefined if the step has no `for_each`. */
@@ -168,7 +168,7 @@ export interface HostKey {
 }
 
 /** Formats the instance key of a step, such as `web1` or `web1/curl`. */
-export const formatHostKey = ({ host, own }: HostKey): string =>
+export const formatHostKey = ({ host, own }: StepInstanceKeyParts): string =>
   own === undefined ? host : `${host}/${own}`;
 
 /**
@@ -176,7 +176,7 @@ export const formatHostKey = ({ host, own }: HostKey): string =>
  * contain slashes. Use it only if the parts are not available separately, for example for an instance that was removed
  * from the configuration.
  */
-export function splitHostKey(key: string): HostKey {
+export function splitHostKey(key: string): StepInstanceKeyParts {
   const slash = key.indexOf("/");
   return slash === -1
     ? { host: key, own: undefined }

@@ -29,19 +29,19 @@ export interface ConversionError {
   readonly path: Path;
 }
 
-export type Conversion = ConversionSuccess | ConversionError;
+export type ConversionResult = ConversionSuccess | ConversionError;
 
 /**
  * Converts a value to `type` and preserves its marks. Parts whose target type is dynamic are not changed. Missing
  * optional attributes become null, and attributes that `type` does not declare are dropped.
  */
-export function convert(value: Value, type: Type): Conversion {
+export function convert(value: Value, type: Type): ConversionResult {
   if (value.type === type && type.kind !== "object") return { value };
   if (!isConvertible(value.type, type)) return { error: describeMismatch(value.type, type), path: [] };
   return convertCompatible(value, type);
 }
 
-export const isConversionError = (conversion: Conversion): conversion is ConversionError =>
+export const isConversionError = (conversion: ConversionResult): conversion is ConversionError =>
   "error" in conversion;
 
 /**
@@ -54,7 +54,7 @@ export const prependErrorStep = (step: PathStep, { error, path }: ConversionErro
 });
 
 /** Converts a value whose type is known to be convertible. */
-function convertCompatible(value: Value, type: Type): Conversion {
+function convertCompatible(value: Value, type: Type): ConversionResult {
   if (type.kind === "dynamic") return { value };
   if (value.type === type || typeEquals(value.type, type)) return { value };
   if (value.data === null || value.data instanceof Unknown)
@@ -101,7 +101,7 @@ function unknownTupleElements(
   return Array.from({ length }, () => unknownValue(target.element));
 }
 
-function convertKnown(value: Value, type: Type): Conversion {
+function convertKnown(value: Value, type: Type): ConversionResult {
   switch (type.kind) {
     case "string":
     case "number":
@@ -121,7 +121,7 @@ function convertKnown(value: Value, type: Type): Conversion {
   }
 }
 
-function convertPrimitive({ data }: Value, kind: "string" | "number" | "bool"): Conversion {
+function convertPrimitive({ data }: Value, kind: "string" | "number" | "bool"): ConversionResult {
   if (kind === "string") return { value: stringValue(String(data)) };
   if (kind === "number") {
     const number = typeof data === "string" ? BigFloat.parse(data) : undefined;
@@ -140,7 +140,7 @@ function convertPrimitive({ data }: Value, kind: "string" | "number" | "bool"): 
 function convertToSequence(
   { type: got, data }: Value,
   type: Extract<Type, { kind: "list" | "set" }>,
-): Conversion {
+): ConversionResult {
   const converted: Value[] = [];
   for (const [index, element] of (isElements(data) ? data : []).entries()) {
     const conversion = convertCompatible(element, type.element);
@@ -153,7 +153,7 @@ function convertToSequence(
   return { value: hoistMarks({ type: setOf(same.type), data: same.values }) };
 }
 
-function convertToMap({ type: got, data }: Value, element: Type): Conversion {
+function convertToMap({ type: got, data }: Value, element: Type): ConversionResult {
   const entries = isEntries(data) ? [...data] : [];
   const converted: Value[] = [];
   for (const [key, value] of entries) {
@@ -203,7 +203,7 @@ function unifyElements(
   return { type, values: unified };
 }
 
-function convertToTuple({ data }: Value, types: readonly Type[]): Conversion {
+function convertToTuple({ data }: Value, types: readonly Type[]): ConversionResult {
   const converted: Value[] = [];
   for (const [index, element] of (isElements(data) ? data : []).entries()) {
     const conversion = convertCompatible(element, types[index]!);
@@ -213,7 +213,10 @@ function convertToTuple({ data }: Value, types: readonly Type[]): Conversion {
   return { value: { type: tupleOf(converted.map((value) => value.type)), data: converted } };
 }
 
-function convertToObject({ type: got, data }: Value, wanted: Extract<Type, { kind: "object" }>): Conversion {
+function convertToObject(
+  { type: got, data }: Value,
+  wanted: Extract<Type, { kind: "object" }>,
+): ConversionResult {
   const entries: ReadonlyMap<string, Value> = isEntries(data) ? data : new Map();
   const converted = new Map<string, Value>();
   for (const [name, type] of Object.entries(wanted.attributes)) {
@@ -222,7 +225,7 @@ function convertToObject({ type: got, data }: Value, wanted: Extract<Type, { kin
       return { error: `map has no element for required attribute ${JSON.stringify(name)}`, path: [] };
     }
     const step: PathStep = got.kind === "map" ? { key: name } : { attribute: name };
-    const conversion: Conversion =
+    const conversion: ConversionResult =
       inner === undefined ? { value: nullValue(withoutOptional(type)) } : convertCompatible(inner, type);
     if (isConversionError(conversion)) return prependErrorStep(step, conversion);
     converted.set(name, conversion.value);

@@ -3,7 +3,7 @@ import type { BigFloat } from "./big-float.ts";
 import type { Type } from "./type.ts";
 
 /** Constraints on an unknown value. These are the subset of OpenTofu's refinements that Conn3x uses. */
-export interface Refinement {
+export interface UnknownValueRefinement {
   readonly notNull?: boolean;
   /** A known prefix of the final string. */
   readonly prefix?: string;
@@ -26,16 +26,16 @@ export class Unknown {
     return typeof value === "object" && value !== null && unknownBrand in value;
   }
 
-  constructor(readonly refinement?: Refinement) {}
+  constructor(readonly refinement?: UnknownValueRefinement) {}
 }
 
 /**
  * A flag on a value. `sensitive` hides the value in all output, and `ephemeral` keeps it out of the state and the plan.
  */
-export type Mark = "sensitive" | "ephemeral";
+export type ValueMark = "sensitive" | "ephemeral";
 
 /** The content of a {@link Value}, without its type and marks. */
-export type Data =
+export type ValuePayload =
   | null
   | Unknown
   | string
@@ -47,7 +47,7 @@ export type Data =
 /** A typed value, which may be null, unknown or marked. */
 export interface Value {
   readonly type: Type;
-  readonly data: Data;
+  readonly data: ValuePayload;
   /** The marks of this value, if any. The elements of a collection carry their marks separately. */
-  readonly marks?: ReadonlySet<Mark>;
+  readonly marks?: ReadonlySet<ValueMark>;
 }

@@ -1,7 +1,7 @@
 /** @module Compares values for structural equality. */
 
 import { BigFloat } from "./big-float.ts";
-import { type Data, Unknown, type Value } from "./data.ts";
+import { Unknown, type Value, type ValuePayload } from "./data.ts";
 import { typeEquals } from "./type.ts";
 
 /**
@@ -12,7 +12,7 @@ export function valuesEqual(a: Value, b: Value): boolean {
   return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data));
 }
 
-function dataEqual(a: Data, b: Data): boolean {
+function dataEqual(a: ValuePayload, b: ValuePayload): boolean {
   if (a === b) return true;
   if (a === null || b === null) return false;
   if (a instanceof Unknown) return b instanceof Unknown;
@@ -31,7 +31,7 @@ function dataEqual(a: Data, b: Data): boolean {
   return false;
 }
 
-/** Checks whether data is an array. Unlike `Array.isArray`, it narrows {@link Data} to a readonly array. */
-function isList(data: Data): data is readonly Value[] {
+/** Checks whether data is an array. Unlike `Array.isArray`, it narrows {@link ValuePayload} to a readonly array. */
+function isList(data: ValuePayload): data is readonly Value[] {
   return Array.isArray(data);
 }

@@ -20,13 +20,13 @@ export const isOctalMode = (text: string): boolean => /^0?[0-7]{3,4}$/.test(text
 export const isAmbiguousMode = (text: string): boolean =>
   /^[1-7][0-7]{2,3}$/.test(text) && Number(text) <= 0o7777 && !/[67]..$/.test(text);
 
-type LetterTable = Readonly<Record<string, number>>;
+type PermissionBitsByLetter = Readonly<Record<string, number>>;
 
-const classes: LetterTable = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
-const permissions: LetterTable = { r: 0o444, w: 0o222, x: 0o111, s: setIdBits, t: 0o1000 };
-const shifts: LetterTable = { u: 6, g: 3, o: 0 };
+const classes: PermissionBitsByLetter = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
+const permissions: PermissionBitsByLetter = { r: 0o444, w: 0o222, x: 0o111, s: setIdBits, t: 0o1000 };
+const shifts: PermissionBitsByLetter = { u: 6, g: 3, o: 0 };
 
-const combineBits = (letters: string, table: LetterTable): number =>
+const combineBits = (letters: string, table: PermissionBitsByLetter): number =>
   [...letters].reduce((bits, letter) => bits | (table[letter] ?? 0), 0);
 
 /** Parses an octal or symbolic mode. Returns undefined if the mode is invalid or, like `+x`, depends on the umask. */

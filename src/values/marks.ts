@@ -1,21 +1,21 @@
 /** @module Adds, removes and restores the sensitive and ephemeral marks of values. */
 import type { Path } from "./path.ts";
-import type { Mark, Value } from "./value.ts";
+import type { Value, ValueMark } from "./value.ts";
 import { children, rebuild, setPath } from "./walk.ts";
 
 /** The marks that apply at one path inside a value. */
 export interface MarkedPath {
   readonly path: Path;
-  readonly marks: ReadonlySet<Mark>;
+  readonly marks: ReadonlySet<ValueMark>;
 }
 
 /** Returns the value with the given mark added. */
-export function withMark(value: Value, mark: Mark): Value {
+export function withMark(value: Value, mark: ValueMark): Value {
   return value.marks?.has(mark) ? value : withMarks(value, [mark]);
 }
 
 /** Returns the value with the given marks added. If it already has all of them, the same object is returned. */
-export function withMarks(value: Value, marks: Iterable<Mark>): Value {
+export function withMarks(value: Value, marks: Iterable<ValueMark>): Value {
   const all = new Set(value.marks);
   for (const mark of marks) all.add(mark);
   return all.size === (value.marks?.size ?? 0) ? value : { type: value.type, data: value.data, marks: all };
@@ -46,7 +46,7 @@ export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
 }
 
 /** Checks whether a value or any nested value has the given mark. */
-export function containsMark(value: Value, mark: Mark): boolean {
+export function containsMark(value: Value, mark: ValueMark): boolean {
   if (value.marks?.has(mark)) return true;
   for (const child of children(value)) if (containsMark(child, mark)) return true;
   return false;
@@ -61,13 +61,13 @@ export function containsAnyMark(value: Value): boolean {
 }
 
 /** Returns the marks of a value and of all its nested values. */
-export function marksDeep(value: Value): ReadonlySet<Mark> {
-  const found = new Set<Mark>();
+export function marksDeep(value: Value): ReadonlySet<ValueMark> {
+  const found = new Set<ValueMark>();
   collect(value, found);
   return found;
 }
 
-function collect(value: Value, found: Set<Mark>): void {
+function collect(value: Value, found: Set<ValueMark>): void {
   for (const mark of value.marks ?? []) found.add(mark);
   for (const child of children(value)) collect(child, found);
 }

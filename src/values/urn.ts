@@ -14,7 +14,7 @@
  * exactly one URN, and each URN identifies exactly one instance.
  */
 
-import { type InstanceAddress, type InstanceKey, type ModuleStep, parseAddress } from "./address.ts";
+import { type InstanceAddress, type InstanceKey, type ModulePathSegment, parseAddress } from "./address.ts";
 
 /** The parsed form of an instance's URN. */
 export interface InstanceUrn {
@@ -62,7 +62,7 @@ export function parseUrn(text: string): InstanceUrn | undefined {
 const percentEncode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 
-function formatSegment({ name, key }: ModuleStep, escaped: (text: string) => string): string {
+function formatSegment({ name, key }: ModulePathSegment, escaped: (text: string) => string): string {
   if (key === undefined) return percentEncode(name);
   return typeof key === "number" ? `${percentEncode(name)},${key}` : `${percentEncode(name)}@${escaped(key)}`;
 }
@@ -72,7 +72,7 @@ function formatSegment({ name, key }: ModuleStep, escaped: (text: string) => str
  *
  * @throws URIError if the segment is malformed or its percent-encoded bytes are not valid UTF-8
  */
-function parseSegment(text: string): ModuleStep {
+function parseSegment(text: string): ModulePathSegment {
   const parts = /^(?<name>[^@,]+)(?:@(?<each>.*)|,(?<count>\d+))?$/s.exec(text)?.groups;
   if (parts?.name === undefined) throw new URIError("the URN segment has no name");
   return { name: decodeURIComponent(parts.name), key: parseKey(parts) };

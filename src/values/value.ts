@@ -14,7 +14,7 @@
  * A value whose type is dynamic is either null or unknown.
  */
 import { BigFloat } from "./big-float.ts";
-import { type Mark, type Refinement, Unknown, type Value } from "./data.ts";
+import { Unknown, type UnknownValueRefinement, type Value, type ValueMark } from "./data.ts";
 import { sortedSet } from "./set-order.ts";
 import {
   boolType,
@@ -28,7 +28,13 @@ import {
   tupleOf,
 } from "./type.ts";
 
-export { type Data, type Mark, type Refinement, Unknown, type Value } from "./data.ts";
+export {
+  Unknown,
+  type UnknownValueRefinement,
+  type Value,
+  type ValueMark,
+  type ValuePayload,
+} from "./data.ts";
 
 const unrefined = new Unknown();
 
@@ -47,7 +53,7 @@ export function nullValue(type: Type): Value {
   nulls.set(type, created);
   return created;
 }
-export const unknownValue = (type: Type, refinement?: Refinement): Value => ({
+export const unknownValue = (type: Type, refinement?: UnknownValueRefinement): Value => ({
   type,
   data: refinement === undefined ? unrefined : new Unknown(refinement),
 });
@@ -83,4 +89,4 @@ export function setValue(element: Type, elements: readonly Value[]): Value {
 
 export const isNull = (value: Value): boolean => value.data === null;
 export const isUnknown = (value: Value): boolean => value.data instanceof Unknown;
-export const isMarked = (value: Value, mark: Mark): boolean => value.marks?.has(mark) ?? false;
+export const isMarked = (value: Value, mark: ValueMark): boolean => value.marks?.has(mark) ?? false;

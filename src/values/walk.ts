@@ -3,7 +3,7 @@ import { BigFloat } from "./big-float.ts";
 import type { Path, PathStep } from "./path.ts";
 import { sortedSet } from "./set-order.ts";
 import { dynamicType, objectOf, type Type, tupleOf } from "./type.ts";
-import { type Data, isUnknown, Unknown, type Value } from "./value.ts";
+import { isUnknown, Unknown, type Value, type ValuePayload } from "./value.ts";
 
 /**
  * Returns the elements or attribute values of a value in their stored order. Primitive, null and unknown values have no
@@ -15,12 +15,12 @@ export function children({ data }: Value): Iterable<Value> {
 }
 
 /** Checks whether data belongs to a known list, set or tuple. */
-export function isElements(data: Data): data is readonly Value[] {
+export function isElements(data: ValuePayload): data is readonly Value[] {
   return Array.isArray(data);
 }
 
 /** Checks whether data belongs to a known map or object. */
-export function isEntries(data: Data): data is ReadonlyMap<string, Value> {
+export function isEntries(data: ValuePayload): data is ReadonlyMap<string, Value> {
   return data instanceof Map;
 }
 
@@ -80,7 +80,7 @@ const withElements = (value: Value, updated: readonly Value[]): Value =>
 const withEntries = (value: Value, updated: ReadonlyMap<string, Value>): Value =>
   withTypeAndData(value, entriesType(value.type, updated), updated);
 
-function withTypeAndData(value: Value, type: Type, data: Data): Value {
+function withTypeAndData(value: Value, type: Type, data: ValuePayload): Value {
   return value.marks === undefined ? { type, data } : { type, data, marks: value.marks };
 }
 

@@ -13,8 +13,8 @@ import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../src/engine/apply-outcome.ts";
 import type { Event } from "../../src/engine/event.ts";
 import type { Plan } from "../../src/engine/plan.ts";
-import { type Run, startRun } from "../../src/engine/run.ts";
-import type { SelectionNames } from "../../src/engine/select/names.ts";
+import { type PlanApplyRun, startRun } from "../../src/engine/run.ts";
+import type { RunFilterOptions } from "../../src/engine/select/names.ts";
 import { lockPath } from "../../src/engine/state/lock.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../src/resources/index.ts";
@@ -48,7 +48,7 @@ export interface FixtureRunOptions {
   readonly ssh?: string;
   readonly mode?: Plan["mode"];
   /** The part of the circuit that the run selects. Default: all of it. */
-  readonly selection?: SelectionNames;
+  readonly selection?: RunFilterOptions;
   /** Called between plan and apply. */
   readonly between?: () => void;
   /** Interrupts the run gracefully, like Ctrl-C. */
@@ -64,7 +64,11 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
   let statePath = join(mkdtempSync(join(directory, "state-")), "terraform.tfstate");
   const events: Event[] = [];
 
-  const start = async (circuit: string, more: FixtureRunOptions, provider: Provider): Promise<Run> => {
+  const start = async (
+    circuit: string,
+    more: FixtureRunOptions,
+    provider: Provider,
+  ): Promise<PlanApplyRun> => {
     writeFileSync(join(directory, "web.circuit.hcl"), circuitText(host, directory, circuit, more));
     const configuration = await loadConfiguration(directory, { kinds });
     throwOnErrors(configuration.diagnostics);
@@ -89,7 +93,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
   const withRun = async <T>(
     circuit: string,
     more: FixtureRunOptions,
-    work: (run: Run, plan: Plan) => Promise<T>,
+    work: (run: PlanApplyRun, plan: Plan) => Promise<T>,
   ): Promise<T> => {
     const provider = createProvider({ sessions: createSessionPool() });
     try {

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatText } from "../../src/lang/hcl/format/format.ts";
 import { printBody } from "../../src/lang/hcl/print/print.ts";
-import type { Body } from "../../src/lang/hcl/tree.ts";
+import type { HclBody } from "../../src/lang/hcl/tree.ts";
 import { bodies } from "./hcl-trees.ts";
 
 const environment = { ...process.env, TF_CLI_CONFIG_FILE: "/dev/null", CHECKPOINT_DISABLE: "1" };
@@ -17,7 +17,7 @@ const command = ["tofu", "terraform"].find(
 );
 
 /** Checks whether a body has labels with "$" or "%", which the engine's formatter drops. */
-const losesLabels = ({ items }: Body): boolean =>
+const losesLabels = ({ items }: HclBody): boolean =>
   items.some(
     (item) =>
       item.kind === "block" &&

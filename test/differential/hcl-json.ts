@@ -2,12 +2,12 @@
  * @module Converts our syntax tree to the JSON format of `hcl2json`. Constants become values, other expressions become
  * their source text in `${…}`, and blocks are nested by their labels.
  */
-import type { Body, Expression, TemplatePart } from "../../src/lang/hcl/tree.ts";
+import type { Expression, HclBody, TemplatePart } from "../../src/lang/hcl/tree.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
 
 const source = ({ file, start, end }: Expression): string => file.text.slice(start, end);
 
-export function bodyToJson(body: Body): { [key: string]: Json<number> } {
+export function bodyToJson(body: HclBody): { [key: string]: Json<number> } {
   const result: { [key: string]: Json<number> } = {};
   for (const item of body.items) {
     if (item.kind === "attribute") {

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { parseFile } from "../../src/lang/hcl/parse/parse.ts";
 import { printBody } from "../../src/lang/hcl/print/print.ts";
-import type { Body, Expression } from "../../src/lang/hcl/tree.ts";
+import type { Expression, HclBody } from "../../src/lang/hcl/tree.ts";
 import { bodyToJson } from "./hcl-json.ts";
 import { bodies } from "./hcl-trees.ts";
 
@@ -78,7 +78,7 @@ const isPlainKey = ({ kind }: Expression): boolean => kind !== "attributeAccess"
  * Checks whether a body is representable in JSON. All blocks of a type need the same number of labels, and no attribute
  * may share their name.
  */
-function isRepresentableInJson(body: Body): boolean {
+function isRepresentableInJson(body: HclBody): boolean {
   const labels = new Map<string, number>();
   return body.items.every((item) => {
     const count = item.kind === "attribute" ? -1 : item.labels.length;

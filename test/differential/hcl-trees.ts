@@ -10,9 +10,9 @@ import type {
   Attribute,
   BinaryOperator,
   Block,
-  Body,
   Expression,
-  Splat,
+  HclBody,
+  SplatExpression,
   TemplatePart,
 } from "../../src/lang/hcl/tree.ts";
 
@@ -97,7 +97,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
       model: { [K in keyof T]: fc.Arbitrary<T[K]> },
     ): fc.Arbitrary<T & typeof emptyRange> =>
       fc.record(model).map((record) => ({ ...(record as T), ...emptyRange }));
-    const steps = (form: Splat["form"]): fc.Arbitrary<Splat["steps"]> =>
+    const steps = (form: SplatExpression["form"]): fc.Arbitrary<SplatExpression["steps"]> =>
       fc.array(
         fc.oneof(
           identifiers.map((name) => ({ kind: "attribute", name, ...emptyRange }) as const),
@@ -107,8 +107,8 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
         ),
         { maxLength: 3 },
       );
-    const splat = (form: Splat["form"]): fc.Arbitrary<Expression> =>
-      node<Omit<Splat, "file" | "start" | "end">>({
+    const splat = (form: SplatExpression["form"]): fc.Arbitrary<Expression> =>
+      node<Omit<SplatExpression, "file" | "start" | "end">>({
         kind: fc.constant("splat"),
         form: fc.constant(form),
         source: inner.map(operand),
@@ -271,7 +271,7 @@ const attributes: fc.Arbitrary<Attribute> = fc.record({
   end: fc.constant(0),
 });
 
-export const { body: bodies } = fc.letrec<{ body: Body; block: Block }>((tie) => ({
+export const { body: bodies } = fc.letrec<{ body: HclBody; block: Block }>((tie) => ({
   block: fc.record({
     kind: fc.constant("block" as const),
     // A variable's type is rewritten by `tofu fmt`.

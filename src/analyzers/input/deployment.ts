@@ -9,17 +9,17 @@ import { maskExcerpt } from "../../diagnostics/source-masking.ts";
 import { createStringMasker, type StringMasker } from "../../diagnostics/string-masker.ts";
 import {
   createRootEvaluator,
-  type EvaluateInRoot,
   type Plan,
   type PlannedChange,
-  type PlanPart,
   planHasChanges,
+  type RootModuleEvaluator,
+  type StreamedResourceChanges,
   type VariableInput,
 } from "../../engine/index.ts";
 import {
+  type ConfigurationDeclarations,
   changeJson,
   collectDeclarations,
-  type Declarations,
   exactJson,
   getProviderLogin,
   outputChangesJson,
@@ -31,10 +31,10 @@ import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
 import { findSecrets } from "../secret-patterns.ts";
 import { maskConstants } from "./constants.ts";
-import { Redactor, sensitiveValue } from "./redact.ts";
+import { SecretRedactor, sensitiveValue } from "./redact.ts";
 
 /** The configuration and variables from which a plan is created. */
-export interface PlanSource {
+export interface AnalyzedConfiguration {
   readonly configuration: Configuration;
   readonly variables: readonly VariableInput[];
   readonly urnOf?: UrnResolver;
@@ -43,14 +43,14 @@ export interface PlanSource {
 }
 
 /** A complete plan, prepared for analysis. */
-export interface Deployment {
+export interface AnalyzablePlan {
   /** A partial snapshot that is cheap to build because it contains only `resource_changes` and `conn3x`. */
   readonly snapshot: Snapshot;
   /** Returns the full plan in `show -json` format. */
   document(): Snapshot;
   /** All instances keyed by address, including those that are excluded from this run. */
   readonly instances: ReadonlyMap<string, ResourceChange>;
-  readonly declarations: Declarations;
+  readonly declarations: ConfigurationDeclarations;
   /** Masks sensitive values in a message, as well as any setting values that look like secrets. */
   hide(text: string): string;
 }
@@ -62,14 +62,17 @@ export class AnalyzerInput {
    * Evaluates an expression in the root module, and records sensitive parts of the result so that they are masked in
    * messages.
    */
-  readonly evaluate: EvaluateInRoot;
+  readonly evaluate: RootModuleEvaluator;
   readonly #configuration: Configuration;
-  readonly #context: { readonly urnOf: UrnResolver; readonly declarations: Declarations };
-  readonly #redactor = new Redactor();
+  readonly #context: { readonly urnOf: UrnResolver; readonly declarations: ConfigurationDeclarations };
+  readonly #redactor = new SecretRedactor();
   /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
 
-  constructor({ configuration, variables, urnOf = createUrnResolver(), mode }: PlanSource, first: PlanPart) {
+  constructor(
+    { configuration, variables, urnOf = createUrnResolver(), mode }: AnalyzedConfiguration,
+    first: StreamedResourceChanges,
+  ) {
     const evaluate = createRootEvaluator(
       { configuration, variables, provider: { schema: providerSchema } },
       first,
@@ -104,7 +107,7 @@ export class AnalyzerInput {
     });
   }
 
-  buildDeployment(plan: Plan): Deployment {
+  buildDeployment(plan: Plan): AnalyzablePlan {
     const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(plan.leftOut ?? [])];
     const all = [...changes, ...leftOut];
     const named = this.#redactor.redactVariablesAndOutputs(plan);
@@ -129,7 +132,7 @@ export class AnalyzerInput {
     };
   }
 
-  #documentOf(plan: Plan, named: ReturnType<Redactor["redactVariablesAndOutputs"]>): object {
+  #documentOf(plan: Plan, named: ReturnType<SecretRedactor["redactVariablesAndOutputs"]>): object {
     const masked = (changes: readonly PlannedChange[] = []) =>
       changes.map((one) => this.#redactor.redactChange(one));
     const shown = { ...plan, ...named, changes: masked(plan.changes), leftOut: masked(plan.leftOut) };
@@ -152,7 +155,7 @@ const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
   isDeepStrictEqual(a, b) && (a.after === b.after || exactJson(a.after) === exactJson(b.after));
 
 /** Checks whether the source lines of a range can be displayed because they contain no known or suspected secrets. */
-export function isQuotable({ file, start, end }: SourceRange, { hide }: Deployment): boolean {
+export function isQuotable({ file, start, end }: SourceRange, { hide }: AnalyzablePlan): boolean {
   const to = file.text.indexOf("\n", end);
   const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);
   return hide(lines) === lines && findSecrets(lines).length === 0;

@@ -21,7 +21,7 @@ export const asPlainString = (json: unknown): string | undefined =>
 const placeholder = withMark(stringValue(sensitiveValue), "sensitive");
 
 /** Replaces sensitive values with a placeholder, and collects the replaced strings in `secrets`. */
-export class Redactor {
+export class SecretRedactor {
   readonly secrets = new Set<string>();
 
   /** Redacts an entire value. Null and unknown values are kept, because they reveal no secret. */

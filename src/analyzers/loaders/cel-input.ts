@@ -12,13 +12,13 @@ import type { CelInput } from "./cel-library.ts";
  * A callback that is invoked when a CEL expression reads an unknown or sensitive value. The expression only sees a
  * placeholder, so without this callback the rule could pass by accident.
  */
-type OnUnknown = (name: string) => void;
+type UnknownValueListener = (name: string) => void;
 
 /**
  * Converts JSON to a CEL value. Whole numbers become `int`, as in Kubernetes, because `port + 1` has no overload for
  * `double`.
  */
-export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown): CelInput {
+export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: UnknownValueListener): CelInput {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;
   if (Array.isArray(json))
     return json.map((item, index) => toCelValue(item, asArray(unknown)[index], onUnknown));
@@ -40,7 +40,7 @@ export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: OnUnkno
  * Returns the CEL variables `resource`, `before` and `after` for a resource instance. Computed attributes that the
  * configuration does not set are null rather than unknown, so that rules behave the same in `plan` and `lint`.
  */
-export function toCelInstance(resource: ResourceChange, onUnknown: OnUnknown) {
+export function toCelInstance(resource: ResourceChange, onUnknown: UnknownValueListener) {
   const { change, conn3x } = resource;
   const { before, after, ...rest } = change;
   const isWritten = (name: string) => conn3x.written === null || name in conn3x.written || name === "ssh";
@@ -70,7 +70,7 @@ export function toCelInstance(resource: ResourceChange, onUnknown: OnUnknown) {
 export const toCelObject = (
   json: object,
   converted: Readonly<Record<string, CelInput>>,
-  onUnknown: OnUnknown,
+  onUnknown: UnknownValueListener,
 ): CelInput =>
   new Map([
     ...Object.entries(json).map(([name, inner]) => [name, toCelValue(inner, {}, onUnknown)] as const),

@@ -16,15 +16,15 @@ import {
   AnalyzerError,
   type LoadedAnalyzer,
   listRuleCalls,
-  type RuleReturning,
   type RuleViolation,
+  type RuleWithResultType,
 } from "../loaded-analyzer.ts";
 import { runWithTimeout } from "../timeouts.ts";
 import { toCelInstance, toCelObject, toCelValue } from "./cel-input.ts";
 import type { CelInput, CelProgram } from "./cel-library.ts";
 import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./validation.ts";
 
-interface Policy extends RuleDescription {
+interface CelPolicyDefinition extends RuleDescription {
   readonly scope?: "resource" | "removal" | "deployment";
   readonly types?: readonly string[];
   readonly match?: string;
@@ -67,7 +67,7 @@ export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   const document = parseOrThrow("The policy file is not valid YAML", () =>
     parse(source, { logLevel: "error" }),
   );
-  const policies = validateRules<Policy>(asObject(document).rules, fields);
+  const policies = validateRules<CelPolicyDefinition>(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
   const rules = policies.map((policy) => createCelRule(policy, compilePolicy(policy, compileCel)));
   return {
@@ -76,7 +76,7 @@ export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   };
 }
 
-type CelRule = RuleReturning<readonly Violation[]>;
+type CelRule = RuleWithResultType<readonly Violation[]>;
 
 const evaluateRules = (rules: readonly CelRule[], request: AnalysisRequest): readonly RuleViolation[] =>
   [...listRuleCalls(rules, request)].flatMap(({ run, complete, failure }) => {
@@ -91,7 +91,7 @@ const evaluateRules = (rules: readonly CelRule[], request: AnalysisRequest): rea
  * Rejects `has()` tests on attributes that do not exist. CEL evaluates `has(after.onwer)` to false without an error, so
  * the typo would silently disable the rule.
  */
-function checkPresenceTests({ id, types, match = "", expression }: Policy): void {
+function checkPresenceTests({ id, types, match = "", expression }: CelPolicyDefinition): void {
   const schemas = types?.map((type) => providerSchema.resources.get(type));
   if (schemas === undefined || schemas.includes(undefined)) return;
   const known = schemas.flatMap((schema) => Object.keys({ ...schema?.attributes, ...schema?.blocks }));
@@ -119,7 +119,7 @@ type PolicyEvaluator = (
   bind: (onUnknown: (name: string) => void) => Record<string, CelInput>,
 ) => readonly Violation[];
 
-function createCelRule(policy: Policy, check: PolicyEvaluator): CelRule {
+function createCelRule(policy: CelPolicyDefinition, check: PolicyEvaluator): CelRule {
   const { scope = "resource", types } = policy;
   if (scope === "deployment")
     return {
@@ -150,7 +150,7 @@ function createCelRule(policy: Policy, check: PolicyEvaluator): CelRule {
   };
 }
 
-function compilePolicy(policy: Policy, compile: (text: string) => CelProgram): PolicyEvaluator {
+function compilePolicy(policy: CelPolicyDefinition, compile: (text: string) => CelProgram): PolicyEvaluator {
   const { id, description, message = `${description}.`, fieldPath, onUnknown = "warn" } = policy;
   const program = (field: "match" | "expression" | "messageExpression"): CelProgram =>
     parseOrThrow(`The "${field}" field of rule "${id}" is not a valid CEL expression`, () =>

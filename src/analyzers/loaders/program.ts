@@ -4,7 +4,7 @@
  */
 
 import { createMethod } from "../../platform/grpc/protobuf.ts";
-import type { PluginContext } from "../../plugins/permission.ts";
+import type { PluginLoadContext } from "../../plugins/permission.ts";
 import { findProgram } from "../../plugins/program/discovery.ts";
 import { resolvePinnedProgram } from "../../plugins/program/pinning.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
@@ -43,7 +43,7 @@ const maxConcurrentCalls = 8;
  */
 export async function loadProgramAnalyzer(
   name: string,
-  context: PluginContext,
+  context: PluginLoadContext,
   signal: AbortSignal,
 ): Promise<LoadedAnalyzer> {
   const program = `conn3x-analyzer-${name}`;

@@ -9,7 +9,7 @@ import type { Rule } from "../analyzer.ts";
 import { type AnalysisRequest, AnalyzerError, runRules } from "../loaded-analyzer.ts";
 import { optional, validateRules } from "./validation.ts";
 
-export type ScriptResponse<T> = { readonly result: T } | { readonly failure: string };
+export type ScriptAnalyzerResponse<T> = { readonly result: T } | { readonly failure: string };
 
 const send = process.send!.bind(process);
 // Hide the IPC channel, because some libraries assume that it leads to a process manager and send messages on it.

@@ -14,7 +14,7 @@ import {
   type LoadedRule,
   type RuleViolation,
 } from "../loaded-analyzer.ts";
-import type { ScriptResponse } from "./script-host.ts";
+import type { ScriptAnalyzerResponse } from "./script-host.ts";
 
 /** The maximum number of trailing output characters to show when an analyzer fails. */
 const maxOutputLength = 2000;
@@ -58,7 +58,7 @@ function createResponseReader(child: ChildProcess): <T>() => Promise<T> {
       // Keep only complete lines, because a truncated secret would not be recognized and masked.
       if (output.length > maxOutputLength) output = output.slice(-maxOutputLength).replace(/^.*\n?/, "");
     });
-  const ended = new Promise<ScriptResponse<never>>((settle) => {
+  const ended = new Promise<ScriptAnalyzerResponse<never>>((settle) => {
     child.on("error", (error) => settle({ failure: systemErrorSentence(error) }));
     child.on("close", (code, signal) =>
       settle({
@@ -67,7 +67,7 @@ function createResponseReader(child: ChildProcess): <T>() => Promise<T> {
     );
   });
   return async <T>() => {
-    const received = new Promise<ScriptResponse<T>>((settle) => child.once("message", settle));
+    const received = new Promise<ScriptAnalyzerResponse<T>>((settle) => child.once("message", settle));
     const response = await Promise.race([received, ended]);
     if ("result" in response) return response.result;
     throw new AnalyzerError(

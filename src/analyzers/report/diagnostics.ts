@@ -5,9 +5,9 @@ import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { subjectFromAddress } from "../../engine/index.ts";
 import { stepName } from "../../values/step-name.ts";
-import { type Analysis, type Finding, getUnallowedFindings } from "../finding.ts";
+import { type Finding, getUnallowedFindings, type PlanAnalysisResult } from "../finding.ts";
 
-export const analysisDiagnostics = (analysis: Analysis): readonly Diagnostic[] => [
+export const analysisDiagnostics = (analysis: PlanAnalysisResult): readonly Diagnostic[] => [
   ...analysis.problems,
   ...getUnallowedFindings(analysis).map(findingToDiagnostic),
 ];

@@ -4,9 +4,9 @@
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson, rangeJson } from "../../diagnostics/json.ts";
-import { type Analysis, getUnallowedFindings } from "../finding.ts";
+import { getUnallowedFindings, type PlanAnalysisResult } from "../finding.ts";
 
-export function countFindings(analysis: Analysis) {
+export function countFindings(analysis: PlanAnalysisResult) {
   const open = getUnallowedFindings(analysis);
   const errors = open.filter(({ severity }) => severity === "error").length;
   return {
@@ -16,7 +16,7 @@ export function countFindings(analysis: Analysis) {
   };
 }
 
-export const findingsJson = (analysis: Analysis) => ({
+export const findingsJson = (analysis: PlanAnalysisResult) => ({
   format_version: "1.0",
   complete: !hasErrors(analysis.problems),
   ...countFindings(analysis),

@@ -12,9 +12,9 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { maskSourceSecrets } from "../../diagnostics/source-masking.ts";
 import { formatAddress, parseAddress } from "../../values/address.ts";
-import { type ActiveRule, type Analysis, type Finding, getUnallowedFindings } from "../finding.ts";
+import { type ActiveRule, type Finding, getUnallowedFindings, type PlanAnalysisResult } from "../finding.ts";
 
-export interface SarifContext {
+export interface SarifReportOptions {
   readonly version: string;
   /** The directory that paths are relative to. */
   readonly root: string;
@@ -22,7 +22,7 @@ export interface SarifContext {
   readonly fallback: SourceRange | undefined;
 }
 
-export function buildSarifLog(analysis: Analysis, { version, root, fallback }: SarifContext) {
+export function buildSarifLog(analysis: PlanAnalysisResult, { version, root, fallback }: SarifReportOptions) {
   const { rules, problems } = analysis;
   const toLocations = (range: SourceRange | undefined, more = {}) =>
     range === undefined ? [] : [{ physicalLocation: physicalLocation(range, root), ...more }];

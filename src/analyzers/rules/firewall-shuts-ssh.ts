@@ -1,5 +1,5 @@
 /** @module The `firewall-shuts-ssh` rule reports firewall rules that would block SSH access. */
-import { findEffectiveRule, type Rule, ruleFromSettings } from "../../resources/index.ts";
+import { type FirewallRule, findEffectiveRule, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
 import { getLogin, getStringSetting, groupByMachine, isPresentResource, isSet } from "./instance.ts";
@@ -59,7 +59,7 @@ function getSshPorts(resources: readonly ResourceChange[], defaults: JsonObject)
  * Returns the firewall rule that blocks a port for all clients, if any. The IP address of the machine that runs Conn3x
  * is unknown, so the port counts as open if any source network is allowed.
  */
-function findBlockingRule(rules: readonly Rule[], port: number): Rule | undefined {
+function findBlockingRule(rules: readonly FirewallRule[], port: number): FirewallRule | undefined {
   const clients = rules.flatMap(({ action, source }) =>
     action === "allow" ? (source?.split("/")[0] ?? []) : [],
   );

@@ -3,7 +3,7 @@ import { lint } from "../../cli/analysis/lint.ts";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
-import { type Analysis, getUnallowedFindings } from "../finding.ts";
+import { getUnallowedFindings, type PlanAnalysisResult } from "../finding.ts";
 
 /**
  * Returns a configuration with a two-host circuit whose members start on line 3. The variable `var.open` has no value.
@@ -56,11 +56,11 @@ export function compileText(text: string, module?: string, directory = "m") {
   return { configuration, variables: [], diagnostics: configuration.diagnostics };
 }
 
-export const lintText = (text: string, module?: string): Promise<Analysis> =>
+export const lintText = (text: string, module?: string): Promise<PlanAnalysisResult> =>
   lint(compileText(text, module), { names: [] });
 
 /** Returns each problem as `SUMMARY: DETAIL`, followed by the rule ID of each finding that is not allowed. */
-export const summarizeAnalysis = (analysis: Analysis): readonly string[] => [
+export const summarizeAnalysis = (analysis: PlanAnalysisResult): readonly string[] => [
   ...analysis.problems.map(({ summary, detail }) => `${summary}: ${detail}`),
   ...getUnallowedFindings(analysis).map(({ rule }) => rule.id.split("/")[1]!),
 ];

@@ -1,7 +1,7 @@
 /** @module Writes analyzer findings as JSON or SARIF, for standard output or for the `-findings` file. */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Analysis } from "../../analyzers/finding.ts";
+import type { PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { findingsJson } from "../../analyzers/report/findings-json.ts";
 import { buildSarifLog } from "../../analyzers/report/sarif.ts";
 import type { Configuration } from "../../compiler/index.ts";
@@ -12,7 +12,7 @@ import { replaceFile } from "../../platform/files/replace-file.ts";
 
 /** Formats the findings of an analysis as a JSON or SARIF document. */
 export function formatFindings(
-  analysis: Analysis,
+  analysis: PlanAnalysisResult,
   format: "json" | "sarif",
   { circuits, files: [file] }: Configuration,
 ): string {
@@ -30,7 +30,7 @@ export function formatFindings(
  */
 export async function writeFindings(
   file: string | undefined,
-  analysis: Analysis,
+  analysis: PlanAnalysisResult,
   configuration: Configuration,
 ): Promise<readonly Diagnostic[]> {
   if (file === undefined) return [];

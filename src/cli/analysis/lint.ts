@@ -1,6 +1,6 @@
 /** @module Analyzes a configuration without reading the state or connecting to hosts. */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
-import { type Analysis, createFailedAnalysis } from "../../analyzers/finding.ts";
+import { createFailedAnalysis, type PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
 import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
@@ -18,7 +18,7 @@ import type { ConfigurationWithVariables } from "../configuration/configuration.
 export async function lint(
   source: ConfigurationWithVariables,
   selection: AnalyzerSelection,
-): Promise<Analysis> {
+): Promise<PlanAnalysisResult> {
   if (hasErrors(source.diagnostics)) return failWithErrors(source.diagnostics);
   // Building a static plan sends no requests, so this pool never opens a connection.
   const { plan, diagnostics } = buildStaticPlan({
@@ -69,5 +69,5 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
 }
 
 /** Creates the result for an invalid configuration. Warnings are omitted, because `conn3x validate` reports them. */
-const failWithErrors = (diagnostics: readonly Diagnostic[]): Analysis =>
+const failWithErrors = (diagnostics: readonly Diagnostic[]): PlanAnalysisResult =>
   createFailedAnalysis(diagnostics.filter(({ severity }) => severity === "error"));

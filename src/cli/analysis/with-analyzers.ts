@@ -1,18 +1,22 @@
 /** @module Runs the analyzers on a plan before it is saved or applied, regardless of the engine that created it. */
 
-import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
-import { type Analysis, createFailedAnalysis, getUnallowedFindings } from "../../analyzers/finding.ts";
-import type { PlanSource } from "../../analyzers/input/deployment.ts";
+import { type LoadedAnalyzerSet, openAnalyzers } from "../../analyzers/analyze.ts";
+import {
+  createFailedAnalysis,
+  getUnallowedFindings,
+  type PlanAnalysisResult,
+} from "../../analyzers/finding.ts";
+import type { AnalyzedConfiguration } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { ExitCode } from "../command.ts";
 import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
-import type { Options } from "../command-line/option.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
-import type { Interrupts } from "../terminal/interrupts.ts";
-import type { View } from "../terminal/view.ts";
+import type { InterruptController } from "../terminal/interrupts.ts";
+import type { RunOutputView } from "../terminal/view.ts";
 import { writeFindings } from "./findings-file.ts";
 
 /**
@@ -21,17 +25,18 @@ import { writeFindings } from "./findings-file.ts";
  *   any policy errors and returns false if the plan is rejected.
  */
 export async function withAnalyzers(
-  options: Options<AnalyzerOption>,
-  source: PlanSource & ConfigurationWithVariables,
-  view: View,
+  options: ParsedOptions<AnalyzerOption>,
+  source: AnalyzedConfiguration & ConfigurationWithVariables,
+  view: RunOutputView,
   run: (
-    accepts: (planned: { readonly plan: Plan; readonly interrupts: Interrupts }) => Promise<boolean>,
-    onPlanned: Analyzers["onPlanned"],
+    accepts: (planned: { readonly plan: Plan; readonly interrupts: InterruptController }) => Promise<boolean>,
+    onPlanned: LoadedAnalyzerSet["onPlanned"],
   ) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration } = source;
   const selection = getSelectedAnalyzers(options);
-  const write = (analysis: Analysis) => writeFindings(options.value("findings"), analysis, configuration);
+  const write = (analysis: PlanAnalysisResult) =>
+    writeFindings(options.value("findings"), analysis, configuration);
   // Overwrite the findings file first, so that a failed run does not leave the findings of an earlier run in place.
   const refusals = [...(await write(createFailedAnalysis([noPlanError])))];
   if (hasErrors(source.diagnostics)) return 1;
@@ -59,7 +64,7 @@ export async function withAnalyzers(
 }
 
 /** Checks whether the analysis found a plaintext secret. Printing such a plan would leak the secret into logs. */
-const revealsSecret = (analysis: Analysis): boolean =>
+const revealsSecret = (analysis: PlanAnalysisResult): boolean =>
   getUnallowedFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
 
 const noPlanError = errorDiagnostic(

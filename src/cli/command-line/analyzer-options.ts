@@ -2,7 +2,7 @@
 import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";
-import type { OptionSpec, Options } from "./option.ts";
+import type { OptionSpec, ParsedOptions } from "./option.ts";
 
 export const analyzerOptions = [
   {
@@ -35,7 +35,7 @@ export const analyzerOptions = [
 export type AnalyzerOption = (typeof analyzerOptions)[number];
 
 /** Returns the analyzers that the command line selects. */
-export const getSelectedAnalyzers = (options: Options<AnalyzerOption>): AnalyzerSelection => ({
+export const getSelectedAnalyzers = (options: ParsedOptions<AnalyzerOption>): AnalyzerSelection => ({
   names: options.list("analyzer").flatMap((text) => text.split(",")),
   allowsOverrides: options.flag("allow-analyzer-overrides"),
 });
@@ -45,10 +45,10 @@ export const getSelectedAnalyzers = (options: Options<AnalyzerOption>): Analyzer
  * hosts, so it is analyzed only if `-analyzer` or `-findings` is set.
  */
 export function getActiveAnalyzerOptions(
-  all: Options<never>,
+  all: ParsedOptions<never>,
   { analyzers }: Configuration,
   mode: Plan["mode"],
-): Options<AnalyzerOption> | undefined {
+): ParsedOptions<AnalyzerOption> | undefined {
   const options = all.declaring<AnalyzerOption>("analyzer");
   const isRequested = (options?.list("analyzer")[0] ?? options?.value("findings")) !== undefined;
   return isRequested || (analyzers.length > 0 && mode !== "refresh-only") ? options : undefined;

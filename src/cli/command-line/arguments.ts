@@ -6,7 +6,7 @@
 /**
  * The declared option names, without dashes. They are needed to distinguish option values from positional arguments.
  */
-export interface OptionNames {
+export interface DeclaredOptionNames {
   /** The names of boolean options, which appear alone or with `=true` or `=false`. */
   readonly flags: ReadonlySet<string>;
   /** The names of options that use the next argument as their value if they are written without `=`. */
@@ -24,7 +24,10 @@ const optionPattern = /^--?(?<name>[A-Za-z][A-Za-z0-9-]*)(?:=(?<value>[\s\S]*))?
  * One dash is equivalent to two, as in Go programs. Option values and arguments after `--` are never interpreted as
  * options. Unknown options keep their names, so that the parser can report them.
  */
-export function normalizeArguments(argv: readonly string[], { flags, values }: OptionNames): string[] {
+export function normalizeArguments(
+  argv: readonly string[],
+  { flags, values }: DeclaredOptionNames,
+): string[] {
   const normalized: string[] = [];
   for (let i = 0; i < argv.length; i++) {
     const argument = argv[i]!;

@@ -2,7 +2,7 @@
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
-import { type Command, type CommandSet, formatUsage } from "../command.ts";
+import { type CommandDefinition, type CommandRegistry, formatUsage } from "../command.ts";
 
 /**
  * Converts an error from Commander into a diagnostic.
@@ -12,7 +12,7 @@ export function translateParserError(
   error: CommanderError,
   argv: readonly string[],
   normalized: readonly string[],
-  set: CommandSet,
+  set: CommandRegistry,
 ): Diagnostic {
   const command = findCommand(normalized, set);
   const quoted = /'(?<quoted>[^']*)'/.exec(error.message)?.groups?.quoted ?? "";
@@ -58,14 +58,14 @@ export function translateParserError(
 }
 
 /** Returns an error if `conn3x help NAME` names an unknown command. Commander would print the general help instead. */
-export function checkHelpTopic(normalized: readonly string[], set: CommandSet): Diagnostic | undefined {
+export function checkHelpTopic(normalized: readonly string[], set: CommandRegistry): Diagnostic | undefined {
   const [first, name, ...more] = normalized.filter((argument) => !argument.startsWith("-"));
   if (first !== "help" || name === undefined || name === "help" || more.length > 1) return undefined;
   return listTopLevelNames(set).includes(name) ? undefined : unknownCommandError(name, [], set);
 }
 
 /** Returns an error if a global option consumed the command name as its value, as in `conn3x -chdir plan`. */
-export function checkConsumedCommand(argv: readonly string[], set: CommandSet): Diagnostic | undefined {
+export function checkConsumedCommand(argv: readonly string[], set: CommandRegistry): Diagnostic | undefined {
   const swallowed = argv.findIndex((argument, i) => {
     const option = set.globals.find(({ name }) => argument === `-${name}` || argument === `--${name}`);
     return option?.kind === "value" && listTopLevelNames(set).includes(argv[i + 1] ?? "");
@@ -104,7 +104,7 @@ const findTypedOption = (option: string, argv: readonly string[]): string =>
     .map((argument) => argument.replace(/=.*$/s, ""))
     .find((argument) => argument.replace(/^--?/, "") === option) ?? `-${option}`;
 
-function unknownCommandError(name: string, normalized: readonly string[], set: CommandSet): Diagnostic {
+function unknownCommandError(name: string, normalized: readonly string[], set: CommandRegistry): Diagnostic {
   const [group] = normalized.filter((argument) => !argument.startsWith("-"));
   const inGroup = group !== name && set.groups.some((one) => one.name === group);
   const known = inGroup
@@ -118,24 +118,27 @@ function unknownCommandError(name: string, normalized: readonly string[], set: C
   );
 }
 
-const describeExcessArguments = (command: Command | undefined): string =>
+const describeExcessArguments = (command: CommandDefinition | undefined): string =>
   (command?.args ?? []).length === 0
     ? `conn3x ${command?.name ?? ""} does not accept positional arguments.`
     : describeSyntax(command);
 
 /** Returns a sentence that shows the syntax of a command. The final period is omitted after an ellipsis. */
-const describeSyntax = (command: Command | undefined): string =>
+const describeSyntax = (command: CommandDefinition | undefined): string =>
   `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${formatUsage(command)}`}.`.replace(
     /\.{4}$/,
     "...",
   );
 
-const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
+const listTopLevelNames = ({ commands }: CommandRegistry): readonly string[] => [
   ...new Set(commands.map(({ name }) => name.split(" ")[0]!)),
 ];
 
 /** Returns the command that matches the first one or two positional arguments. */
-function findCommand(normalized: readonly string[], { commands }: CommandSet): Command | undefined {
+function findCommand(
+  normalized: readonly string[],
+  { commands }: CommandRegistry,
+): CommandDefinition | undefined {
   const [first, second] = normalized.filter((argument) => !argument.startsWith("-"));
   return commands.find(({ name }) => name === first || name === `${first} ${second}`);
 }

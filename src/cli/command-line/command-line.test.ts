@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { type Command, type Context, command } from "../command.ts";
+import { type CommandContext, type CommandDefinition, command } from "../command.ts";
 import { commandSet } from "../commands.ts";
 import { instanceNameParser } from "../state/instance-name.ts";
 import { parseCommandLine } from "./command-line.ts";
-import { type FlagSpec, oneOf, parseDuration, type ValueSpec } from "./option.ts";
+import { type BooleanOptionSpec, oneOf, parseDuration, type SingleValueOptionSpec } from "./option.ts";
 import { flag } from "./shared-options.ts";
 
 const load = async () => async () => 0 as const;
 
-const commands: readonly Command[] = [
+const commands: readonly CommandDefinition[] = [
   {
     name: "plan",
     summary: "Show what would be done",
@@ -263,13 +263,13 @@ it("restricts the type of a command's options to the declared options", () => {
   const declared = { name: "look", summary: "Look" };
   const options = [
     flag("deep", "Deeply"),
-    { kind: "value", name: "at", value: "WHAT", description: "At it" } satisfies ValueSpec<"at">,
+    { kind: "value", name: "at", value: "WHAT", description: "At it" } satisfies SingleValueOptionSpec<"at">,
   ];
-  const looking = async (context: Context<FlagSpec<"deep"> | ValueSpec<"at">>) =>
+  const looking = async (context: CommandContext<BooleanOptionSpec<"deep"> | SingleValueOptionSpec<"at">>) =>
     context.options.flag("deep") && context.options.value("at") === "" ? (1 as const) : (0 as const);
-  const misspelt = async (context: Context<FlagSpec<"depp">>) =>
+  const misspelt = async (context: CommandContext<BooleanOptionSpec<"depp">>) =>
     context.options.flag("depp") ? (1 as const) : (0 as const);
-  const another = async (context: Context<ValueSpec<"deep">>) =>
+  const another = async (context: CommandContext<SingleValueOptionSpec<"deep">>) =>
     context.options.value("deep") === "" ? (1 as const) : (0 as const);
   expect(command({ ...declared, options, load: async () => looking }).options).toBe(options);
   // @ts-expect-error: The command does not declare this option.
@@ -277,7 +277,7 @@ it("restricts the type of a command's options to the declared options", () => {
   // @ts-expect-error: The option is declared as a flag and has no string value.
   command({ ...declared, options, load: async () => another });
   // @ts-expect-error: The type of the context does not include this option.
-  const unknown = ({ options: given }: Context<FlagSpec<"deep">>) => given.flag("shallow");
+  const unknown = ({ options: given }: CommandContext<BooleanOptionSpec<"deep">>) => given.flag("shallow");
   expect(unknown).toBeTypeOf("function");
 });
 

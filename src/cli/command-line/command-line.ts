@@ -4,17 +4,17 @@
 
 import { CommanderError, InvalidArgumentError, Option, Command as Parser } from "commander";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { type ArgumentSpec, type Command, type CommandSet, formatUsage } from "../command.ts";
-import { normalizeArguments, type OptionNames } from "./arguments.ts";
+import { type ArgumentSpec, type CommandDefinition, type CommandRegistry, formatUsage } from "../command.ts";
+import { type DeclaredOptionNames, normalizeArguments } from "./arguments.ts";
 import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./command-line-problems.ts";
-import type { ListOptionValues, OptionSpec, Options } from "./option.ts";
+import type { OptionSpec, ParsedOptions, RepeatableOptionValues } from "./option.ts";
 
 /** The result of parsing a command line: a command to run, help text to print, or an error. */
 export type ParsedCommandLine =
   | {
       readonly kind: "command";
-      readonly command: Command;
-      readonly options: Options<OptionSpec>;
+      readonly command: CommandDefinition;
+      readonly options: ParsedOptions<OptionSpec>;
       readonly args: readonly string[];
     }
   | { readonly kind: "help"; readonly text: string; readonly isRequested: boolean }
@@ -24,13 +24,13 @@ export type ParsedCommandLine =
  * Parses a command line. Invalid input is returned as a diagnostic instead of being thrown.
  * @param argv the arguments after the program name
  */
-export function parseCommandLine(argv: readonly string[], set: CommandSet): ParsedCommandLine {
+export function parseCommandLine(argv: readonly string[], set: CommandRegistry): ParsedCommandLine {
   const normalized = normalizeForCommand(argv, set);
   const wrongHelp = checkHelpTopic(normalized, set);
   if (wrongHelp !== undefined) return { kind: "problem", problem: wrongHelp };
   let called: Omit<Extract<ParsedCommandLine, { readonly kind: "command" }>, "kind"> | undefined;
   let help = "";
-  const lists: ListValue[] = [];
+  const lists: RepeatedOptionValue[] = [];
   const program = createParser(set, lists, {
     write: (text) => {
       help += text;
@@ -59,7 +59,10 @@ export function parseCommandLine(argv: readonly string[], set: CommandSet): Pars
  * Normalizes the arguments according to the selected command's options. For example, `-diff` is a flag in `fmt` but
  * requires a file name in `plan`.
  */
-function normalizeForCommand(argv: readonly string[], { globals, commands }: CommandSet): readonly string[] {
+function normalizeForCommand(
+  argv: readonly string[],
+  { globals, commands }: CommandRegistry,
+): readonly string[] {
   const all = [...globals, ...commands.flatMap(({ options }) => options)];
   const words = normalizeArguments(argv, classifyOptionNames(all)).filter((word) => !word.startsWith("-"));
   const called = commands.find(({ name }) => name.split(" ").every((word, i) => word === words[i]));
@@ -70,7 +73,7 @@ function normalizeForCommand(argv: readonly string[], { globals, commands }: Com
  * Splits option names into flags and options with values. If a name is declared more than once, the last declaration
  * wins.
  */
-function classifyOptionNames(specs: readonly OptionSpec[]): OptionNames {
+function classifyOptionNames(specs: readonly OptionSpec[]): DeclaredOptionNames {
   const last = [...new Map(specs.map((spec) => [spec.name, spec])).values()];
   return {
     flags: new Set(last.filter(({ kind }) => kind === "flag").map(({ name }) => name)),
@@ -86,24 +89,24 @@ function rewriteGroupHelp(normalized: readonly string[]): readonly string[] {
     : normalized;
 }
 
-interface ListValue {
+interface RepeatedOptionValue {
   readonly name: string;
   readonly value: string;
 }
 
-interface ParserHooks {
+interface CommandLineParserHooks {
   readonly write: (text: string) => void;
   readonly call: (
-    command: Command,
+    command: CommandDefinition,
     values: Readonly<Record<string, unknown>>,
     args: readonly string[],
   ) => void;
 }
 
 function createParser(
-  { commands, groups, globals }: CommandSet,
-  lists: ListValue[],
-  hooks: ParserHooks,
+  { commands, groups, globals }: CommandRegistry,
+  lists: RepeatedOptionValue[],
+  hooks: CommandLineParserHooks,
 ): Parser {
   const program = new Parser("conn3x")
     .usage("[-chdir=DIR] COMMAND [options]")
@@ -137,10 +140,10 @@ function createParser(
 function addCommand(
   parent: Parser,
   name: string,
-  command: Command,
+  command: CommandDefinition,
   globals: readonly OptionSpec[],
-  lists: ListValue[],
-  { call }: ParserHooks,
+  lists: RepeatedOptionValue[],
+  { call }: CommandLineParserHooks,
 ): void {
   const { summary, description, args = [] } = command;
   const sub = parent
@@ -160,7 +163,7 @@ function addCommand(
   addOptions(sub, command.options, lists);
 }
 
-function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: ListValue[]): void {
+function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: RepeatedOptionValue[]): void {
   for (const spec of specs) {
     const option = new Option(`--${spec.name} <value>`, spec.description);
     // Store the value under the declared name. Commander would otherwise treat `no-color` as the negation of `color`.
@@ -202,18 +205,18 @@ function readArguments(specs: readonly ArgumentSpec[], values: readonly string[]
 }
 
 function createOptions(
-  command: Command,
+  command: CommandDefinition,
   globals: readonly OptionSpec[],
   values: Readonly<Record<string, unknown>>,
-  lists: ListOptionValues["lists"],
-): Options<OptionSpec> {
+  lists: RepeatableOptionValues["lists"],
+): ParsedOptions<OptionSpec> {
   const specs = new Map([...globals, ...command.options].map((spec) => [spec.name, spec]));
   const getSpec = (name: string, kind: OptionSpec["kind"]): OptionSpec => {
     const spec = specs.get(name);
     if (spec?.kind === kind) return spec;
     throw new RangeError(`The command "${command.name}" does not declare the ${kind} option -${name}.`);
   };
-  const options: Options<OptionSpec> = {
+  const options: ParsedOptions<OptionSpec> = {
     flag(name) {
       const spec = getSpec(name, "flag");
       return typeof values[name] === "boolean" ? values[name] : spec.kind === "flag" && spec.initial;

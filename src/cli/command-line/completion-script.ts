@@ -2,17 +2,18 @@
  * @module Generates shell completion scripts for commands and options.
  * Source: bash(1) "Programmable Completion", zshcompsys(1), fish-completions(1).
  */
-import type { Command, CommandSet } from "../command.ts";
+import type { CommandDefinition, CommandRegistry } from "../command.ts";
 import { filterVisibleOptions } from "./option.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;
 
-export type Shell = (typeof shells)[number];
+export type CompletionShell = (typeof shells)[number];
 
-export const isShell = (word: string): word is Shell => (shells as readonly string[]).includes(word);
+export const isShell = (word: string): word is CompletionShell =>
+  (shells as readonly string[]).includes(word);
 
 /** Returns the completion script for the given shell. */
-export function generateCompletionScript(shell: Shell, set: CommandSet): string {
+export function generateCompletionScript(shell: CompletionShell, set: CommandRegistry): string {
   switch (shell) {
     case "bash":
       return generateBashScript(set);
@@ -23,17 +24,17 @@ export function generateCompletionScript(shell: Shell, set: CommandSet): string 
   }
 }
 
-const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
+const listTopLevelNames = ({ commands }: CommandRegistry): readonly string[] => [
   ...new Set([...commands.map(({ name }) => name.split(" ")[0]!), "help"]),
 ];
 
 /** Returns the completions for a command's options. Options that require a value end with `=`, as in `-state=`. */
-const listOptionWords = (command: Command, { globals }: CommandSet): readonly string[] =>
+const listOptionWords = (command: CommandDefinition, { globals }: CommandRegistry): readonly string[] =>
   filterVisibleOptions([...command.options, ...globals]).map(
     ({ name, kind }) => `-${name}${kind === "flag" ? "" : "="}`,
   );
 
-function generateBashScript(set: CommandSet): string {
+function generateBashScript(set: CommandRegistry): string {
   const cases = set.commands.map(
     (command) => `    "${command.name}") words="${listOptionWords(command, set).join(" ")}" ;;\n`,
   );
@@ -66,7 +67,7 @@ complete -F _conn3x conn3x
 `;
 }
 
-function generateFishScript(set: CommandSet): string {
+function generateFishScript(set: CommandRegistry): string {
   const quoted = (text: string): string => `'${text.replace(/['\\]/g, "\\$&")}'`;
   const lines = ["complete -c conn3x -n __fish_use_subcommand -f"];
   for (const word of listTopLevelNames(set)) {

@@ -6,8 +6,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Engine } from "../../engine/index.ts";
-import type { Command } from "../command.ts";
-import type { Options } from "./option.ts";
+import type { CommandDefinition } from "../command.ts";
+import type { ParsedOptions } from "./option.ts";
 import type { EngineOption } from "./shared-options.ts";
 
 /**
@@ -36,8 +36,8 @@ const harmlessOptions: ReadonlySet<string> = new Set([
  *   set, the command does not use an engine, or the engine reads these variables itself.
  */
 export function checkEnvironmentArguments(
-  command: Pick<Command, "name">,
-  commandOptions: Options<never>,
+  command: Pick<CommandDefinition, "name">,
+  commandOptions: ParsedOptions<never>,
   engine: Engine,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {

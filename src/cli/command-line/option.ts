@@ -1,6 +1,6 @@
 /** @module Defines the types for declaring command-line options and reading their values. */
 
-interface OptionBase<Name extends string> {
+interface BaseOptionSpec<Name extends string> {
   /** The option name without dashes, such as `auto-approve`. */
   readonly name: Name;
   /** A one-line description for the help. */
@@ -13,14 +13,14 @@ interface OptionBase<Name extends string> {
 }
 
 /** The declaration of a boolean option, such as `-json` or `-refresh=false`. */
-export interface FlagSpec<Name extends string = string> extends OptionBase<Name> {
+export interface BooleanOptionSpec<Name extends string = string> extends BaseOptionSpec<Name> {
   readonly kind: "flag";
   readonly initial: boolean;
   /** Returns an error message if the value is invalid, and otherwise undefined. */
   readonly check?: (value: boolean) => string | undefined;
 }
 
-interface TextSpec<Name extends string> extends OptionBase<Name> {
+interface StringOptionSpec<Name extends string> extends BaseOptionSpec<Name> {
   /** The placeholder for the value in the help, such as `PATH`. */
   readonly value: string;
   /** Returns an error message if the value is invalid, and otherwise undefined. */
@@ -33,16 +33,16 @@ interface TextSpec<Name extends string> extends OptionBase<Name> {
  * The declaration of an option with a single value, such as `-state=PATH`. If the option is repeated, the last value
  * wins.
  */
-export interface ValueSpec<Name extends string = string> extends TextSpec<Name> {
+export interface SingleValueOptionSpec<Name extends string = string> extends StringOptionSpec<Name> {
   readonly kind: "value";
 }
 
 /** The declaration of a repeatable option, such as `-var a=1 -var b=2`. */
-export interface ListSpec<Name extends string = string> extends TextSpec<Name> {
+export interface RepeatableOptionSpec<Name extends string = string> extends StringOptionSpec<Name> {
   readonly kind: "list";
 }
 
-export type OptionSpec = FlagSpec | ValueSpec | ListSpec;
+export type OptionSpec = BooleanOptionSpec | SingleValueOptionSpec | RepeatableOptionSpec;
 
 /** Returns the options that are listed in the help. */
 export const filterVisibleOptions = (specs: readonly OptionSpec[]): readonly OptionSpec[] =>
@@ -52,7 +52,7 @@ export const filterVisibleOptions = (specs: readonly OptionSpec[]): readonly Opt
  * The values of all repeatable options in command-line order, which determines the precedence of `-var` and
  * `-var-file`.
  */
-export interface ListOptionValues {
+export interface RepeatableOptionValues {
   readonly lists: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -66,7 +66,7 @@ type OptionName<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extr
  * @typeParam Spec the options that may be read. A function can list just the options that it uses, and callers may pass
  *   a superset.
  */
-export interface Options<Spec extends OptionSpec> extends ListOptionValues {
+export interface ParsedOptions<Spec extends OptionSpec> extends RepeatableOptionValues {
   /** Returns the value of a flag, or its default if the flag was not passed. */
   readonly flag: (name: OptionName<Spec, "flag">) => boolean;
   readonly value: (name: OptionName<Spec, "value">) => string | undefined;
@@ -76,7 +76,7 @@ export interface Options<Spec extends OptionSpec> extends ListOptionValues {
    * Returns this object, typed to include the named option, or undefined if the current command has no such option.
    * Shared code uses it to read options such as `-upgrade` that only some commands have.
    */
-  readonly declaring: <Other extends OptionSpec>(name: Other["name"]) => Options<Other> | undefined;
+  readonly declaring: <Other extends OptionSpec>(name: Other["name"]) => ParsedOptions<Other> | undefined;
 }
 
 /** Creates a validator that accepts only the given words. */

@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlanFile } from "../../engine/index.ts";
 import { readVariableOption } from "../configuration/variables.ts";
-import type { ListOptionValues, Options } from "./option.ts";
+import type { ParsedOptions, RepeatableOptionValues } from "./option.ts";
 import type { PlanModeOption, RunOption } from "./shared-options.ts";
 
 const planningLists = [
@@ -24,7 +24,7 @@ const planningFlags = ["destroy", "refresh-only", "with-earlier"] as const;
  * @returns an error that lists the conflicting options, or undefined if none were passed
  */
 export function checkSavedPlanOptions(
-  options: Options<RunOption | PlanModeOption>,
+  options: ParsedOptions<RunOption | PlanModeOption>,
   path: string,
 ): Diagnostic | undefined {
   const given = [
@@ -42,7 +42,7 @@ export function checkSavedPlanOptions(
  * @returns an error that lists the conflicting options, or undefined if no value conflicts
  */
 export function checkSavedPlanVariables(
-  { lists: given }: ListOptionValues,
+  { lists: given }: RepeatableOptionValues,
   { inputs }: Pick<PlanFile, "inputs">,
   path: string,
 ): Diagnostic | undefined {

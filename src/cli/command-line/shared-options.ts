@@ -3,13 +3,13 @@ import { splitPatterns, validateLimit } from "../../engine/index.ts";
 import { planFormats } from "../render/plan.ts";
 import { instanceNameParser } from "../state/instance-name.ts";
 import {
+  type BooleanOptionSpec,
   checkDuration,
   checkPositiveInteger,
-  type FlagSpec,
-  type ListSpec,
   type OptionSpec,
   oneOf,
-  type ValueSpec,
+  type RepeatableOptionSpec,
+  type SingleValueOptionSpec,
 } from "./option.ts";
 
 /** Declares a boolean option whose default value is `initial`. */
@@ -17,7 +17,7 @@ export const flag = <const Name extends string>(
   name: Name,
   description: string,
   initial = false,
-): FlagSpec<Name> => ({
+): BooleanOptionSpec<Name> => ({
   kind: "flag",
   name,
   initial,
@@ -56,7 +56,7 @@ export const variableOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
-export const state: ValueSpec<"state"> = {
+export const state: SingleValueOptionSpec<"state"> = {
   kind: "value",
   name: "state",
   value: "PATH",
@@ -87,7 +87,7 @@ export const lockOptions = [
 
 export const input = flag("input", "Disable interactive prompts", true);
 
-export const parallelism = (noun: string): ValueSpec<"parallelism"> => ({
+export const parallelism = (noun: string): SingleValueOptionSpec<"parallelism"> => ({
   kind: "value",
   name: "parallelism",
   value: "N",
@@ -99,7 +99,7 @@ export const parallelism = (noun: string): ValueSpec<"parallelism"> => ({
  * Declares the `-engine` option, which selects the embedded engine, OpenTofu or Terraform. `purpose` is used in the
  * help text.
  */
-export const engine = (purpose: string): ValueSpec<"engine"> => ({
+export const engine = (purpose: string): SingleValueOptionSpec<"engine"> => ({
   kind: "value",
   name: "engine",
   value: "tofu|terraform|PATH",
@@ -131,7 +131,7 @@ export const hostLogOptions = [
 ] as const satisfies readonly OptionSpec[];
 
 /** The `-format` option, which selects the output format of a plan. */
-const planFormat: ValueSpec<"format"> = {
+const planFormat: SingleValueOptionSpec<"format"> = {
   kind: "value",
   name: "format",
   value: "circuits|resources|markdown|html",
@@ -144,7 +144,7 @@ const planFormat: ValueSpec<"format"> = {
 };
 
 /** The `-out` option for HTML reports. `conn3x plan` declares its own `-out`, which can also save the plan. */
-export const htmlOutOption: ValueSpec<"out"> = {
+export const htmlOutOption: SingleValueOptionSpec<"out"> = {
   kind: "value",
   name: "out",
   value: "FILE",
@@ -194,7 +194,7 @@ export const sessionOptions = [
 ] as const satisfies readonly OptionSpec[];
 
 /** The `-limit` option, which restricts a command to the matching hosts. */
-export const limit: ListSpec<"limit"> = {
+export const limit: RepeatableOptionSpec<"limit"> = {
   kind: "list",
   name: "limit",
   value: "PATTERN",
@@ -294,13 +294,13 @@ export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];
 export type StateOption = typeof state;
-export type InputOption = typeof input;
+export type InteractiveInputOption = typeof input;
 export type LockOption = (typeof lockOptions)[number];
 export type EngineOption = typeof stateEngine;
 /** The options of every command that logs in to hosts. */
 export type LoginOption = typeof askBecomePass | HostLogOption;
 export type HostLogOption = (typeof hostLogOptions)[number];
-export type SessionOption = (typeof sessionOptions)[number];
+export type RunSessionOption = (typeof sessionOptions)[number];
 export type PlanDisplayOption = (typeof planDisplayOptions)[number];
 export type SelectionOption = (typeof selectionOptions)[number];
 export type RunOption = (typeof runOptions)[number];

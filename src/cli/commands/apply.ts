@@ -1,18 +1,18 @@
 /** @module Implements `conn3x apply` and its variants, `conn3x destroy` and `conn3x refresh`. */
 
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, Options } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
 import type {
   autoApprove,
   PlanModeOption,
   RunOption,
-  SessionOption,
+  RunSessionOption,
 } from "../command-line/shared-options.ts";
-import { applySavedPlan, type PlanPrompt, planAndApply } from "../plan-and-apply.ts";
+import { applySavedPlan, type PlanApprovalPrompt, planAndApply } from "../plan-and-apply.ts";
 import { conflictingModesError, getPlanMode } from "./plan.ts";
 
 export async function runApply(
-  context: Context<RunOption | PlanModeOption | typeof autoApprove>,
+  context: CommandContext<RunOption | PlanModeOption | typeof autoApprove>,
 ): Promise<ExitCode> {
   const [path] = context.args;
   if (path !== undefined) return applySavedPlan(context, path);
@@ -34,7 +34,7 @@ export async function runApply(
 }
 
 /** Runs `conn3x destroy`. */
-export const runDestroy = (context: Context<RunOption | typeof autoApprove>): Promise<ExitCode> =>
+export const runDestroy = (context: CommandContext<RunOption | typeof autoApprove>): Promise<ExitCode> =>
   planAndApply(context, "destroy", {
     command: "Destroy",
     question: "Do you really want to destroy all of these objects?",
@@ -42,15 +42,15 @@ export const runDestroy = (context: Context<RunOption | typeof autoApprove>): Pr
       "Conn3x will remove the objects that it created on the hosts, as shown above. There is no undo.",
   });
 
-const refreshPrompt: PlanPrompt = {
+const refreshPrompt: PlanApprovalPrompt = {
   command: "Refresh",
   question: "Would you like to update the state to reflect the detected changes?",
   explanation: "Conn3x will write these changes to the state without modifying any host.",
 };
 
 /** Runs `conn3x refresh`, which is equivalent to `apply -refresh-only -auto-approve`, as in OpenTofu. */
-export function runRefresh(context: Context<SessionOption>): Promise<ExitCode> {
-  const options: Options<SessionOption | FlagSpec<"auto-approve" | "refresh">> = {
+export function runRefresh(context: CommandContext<RunSessionOption>): Promise<ExitCode> {
+  const options: ParsedOptions<RunSessionOption | BooleanOptionSpec<"auto-approve" | "refresh">> = {
     ...context.options,
     flag: (name) => name === "auto-approve" || name === "refresh" || context.options.flag(name),
   };

@@ -14,20 +14,20 @@ import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { writeFile } from "../../platform/files/write.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { formatCircuit, formatCircuitList } from "../reference/circuit-text.ts";
 
 const readPage = async (name: string): Promise<string> =>
   (await readRegular(join(readyMadeDirectory(name), "README.md"))).toString("utf8");
 
-export async function runCircuitsList({ terminal }: Context): Promise<ExitCode> {
+export async function runCircuitsList({ terminal }: CommandContext): Promise<ExitCode> {
   const pages = (await readyMadeNames()).map(async (name) => [name, await readPage(name)] as const);
   terminal.out(formatCircuitList(await Promise.all(pages), terminal.width));
   terminal.out('\nRun "conn3x circuits show NAME" to see the usage and variables of a circuit.\n');
   return 0;
 }
 
-export async function runCircuitsShow({ terminal, args: [name = ""] }: Context): Promise<ExitCode> {
+export async function runCircuitsShow({ terminal, args: [name = ""] }: CommandContext): Promise<ExitCode> {
   const problem = await checkReadyMade(name);
   if (problem !== undefined) {
     terminal.report([problem]);
@@ -38,7 +38,7 @@ export async function runCircuitsShow({ terminal, args: [name = ""] }: Context):
   return 0;
 }
 
-export async function runCircuitsCopy({ terminal, args }: Context): Promise<ExitCode> {
+export async function runCircuitsCopy({ terminal, args }: CommandContext): Promise<ExitCode> {
   const [name = "", target = join("modules", name)] = args;
   const problem = (await checkReadyMade(name)) ?? (await copyCircuit(readyMadeDirectory(name), target));
   if (problem !== undefined) {

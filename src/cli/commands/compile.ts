@@ -6,14 +6,14 @@ import {
   type Configuration,
   checkOutputs,
   collectConfigurations,
-  type DirectoryOutputs,
+  type DirectoryGeneratedFiles,
   emitHcl,
   emitJson,
   emitTree,
-  type FileAction,
   findEmbeddedOnlyFeatures,
+  type GeneratedFileAction,
+  type GeneratedFileChanges,
   loadConfiguration,
-  type OutputPlan,
   planOutputs,
   relocateHeaderSource,
   removeOrphanedOutputs,
@@ -26,12 +26,12 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { grantAccess, isBoundaryError, isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { findWorkingTree } from "../../platform/files/checkout.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, ValueSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 
-type CompileOption = FlagSpec<"check"> | ValueSpec<"format" | "out">;
+type CompileOption = BooleanOptionSpec<"check"> | SingleValueOptionSpec<"format" | "out">;
 
-export async function runCompile({ terminal, options }: Context<CompileOption>): Promise<ExitCode> {
+export async function runCompile({ terminal, options }: CommandContext<CompileOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(".", { kinds, mayBeEmpty: true });
   // Manually edited output files are reported later, with a more specific message, when the outputs are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
@@ -47,7 +47,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   if (base === ".") grantModulesWithoutRepository(outputs);
   let failed = false;
   let changed = false;
-  const report = ({ diagnostics, actions }: OutputPlan, directory: string): void => {
+  const report = ({ diagnostics, actions }: GeneratedFileChanges, directory: string): void => {
     terminal.report(diagnostics);
     for (const action of actions) terminal.out(`${describeFileAction(action, directory, check)}\n`);
     failed ||= hasErrors(diagnostics);
@@ -80,7 +80,7 @@ function validateCircuitHosts(configuration: Configuration): readonly Diagnostic
  * Grants write access to module directories such as `../modules/web` if the project is not in a Git repository (an
  * unpacked archive, for example). Inside a repository, the whole working tree is already writable.
  */
-function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): void {
+function grantModulesWithoutRepository(outputs: readonly DirectoryGeneratedFiles[]): void {
   if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;
   for (const { directory } of outputs.filter((one) => one.directory.startsWith(".."))) {
     try {
@@ -97,10 +97,10 @@ function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): vo
  * @param base the output directory that corresponds to the root of the configuration
  */
 async function writeOrCheckOutputs(
-  { directory, outputs }: DirectoryOutputs,
+  { directory, outputs }: DirectoryGeneratedFiles,
   base: string,
   check: boolean,
-): Promise<OutputPlan> {
+): Promise<GeneratedFileChanges> {
   const target = join(base, directory);
   const written = new Map(
     [...outputs].map(([name, text]) => [
@@ -122,7 +122,11 @@ const moduleOutsideError = (directory: string, base: string): Diagnostic =>
     `The module ${directory} is outside the configuration directory, so its compiled files would be written outside ${base}. Compile without -out.`,
   );
 
-function describeFileAction({ action, name }: FileAction, directory: string, check: boolean): string {
+function describeFileAction(
+  { action, name }: GeneratedFileAction,
+  directory: string,
+  check: boolean,
+): string {
   const path = join(directory, name);
   if (!check) return `${action === "write" ? "Wrote" : "Removed"} ${path}`;
   return action === "write"

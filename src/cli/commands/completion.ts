@@ -1,10 +1,10 @@
 /** @module Implements `conn3x completion`, which prints a shell completion script. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { generateCompletionScript, isShell } from "../command-line/completion-script.ts";
 
-export async function runCompletion({ terminal, args, cli }: Context): Promise<ExitCode> {
+export async function runCompletion({ terminal, args, cli }: CommandContext): Promise<ExitCode> {
   const [shell = ""] = args;
   if (!isShell(shell)) {
     terminal.report([

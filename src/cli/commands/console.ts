@@ -1,16 +1,16 @@
 /** @module Implements `conn3x console`, which evaluates expressions interactively. */
 
 import { createInterface } from "node:readline";
-import type { Console } from "../../engine/index.ts";
+import type { ExpressionConsole } from "../../engine/index.ts";
 import { showValue } from "../../values/show.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { toProject } from "../engine-requests.ts";
 
 type ConsoleOption = StateOption | EngineOption;
 
-export async function runConsole(context: Context<ConsoleOption>): Promise<ExitCode> {
+export async function runConsole(context: CommandContext<ConsoleOption>): Promise<ExitCode> {
   const { terminal, options, engine } = context;
   const source = await readConfiguration(options);
   const succeeded = await engine.runConsole({
@@ -26,7 +26,10 @@ export async function runConsole(context: Context<ConsoleOption>): Promise<ExitC
  * Evaluates lines from standard input until it ends or a line is `exit` or `quit`. Piped input also stops at the first
  * error.
  */
-async function evaluateLines({ terminal }: Context<ConsoleOption>, console: Console): Promise<ExitCode> {
+async function evaluateLines(
+  { terminal }: CommandContext<ConsoleOption>,
+  console: ExpressionConsole,
+): Promise<ExitCode> {
   const live = process.stdin.isTTY === true;
   const lines = createInterface({
     input: process.stdin,
@@ -46,7 +49,11 @@ async function evaluateLines({ terminal }: Context<ConsoleOption>, console: Cons
   return 0;
 }
 
-function evaluateLine(terminal: Context["terminal"], console: Console, line: string): boolean {
+function evaluateLine(
+  terminal: CommandContext["terminal"],
+  console: ExpressionConsole,
+  line: string,
+): boolean {
   const { value, type, diagnostics } = console.evaluate(line);
   terminal.report(diagnostics);
   if (value === undefined) return false;

@@ -5,7 +5,7 @@ import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
 import type { Plan } from "../../engine/index.ts";
 import { formatPath } from "../../values/path.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   driftDisplayOptions,
   EngineOption,
@@ -21,7 +21,7 @@ import { type DriftedInstance, findDriftedInstances, renderDrift } from "../rend
 import { planReport } from "../render/report.ts";
 import { wereAllHostsReached } from "../render/unread-hosts.ts";
 import { preparePoolOptions, withSessions } from "../sessions.ts";
-import { type Publish, withDocument } from "../terminal/document.ts";
+import { type ReportBuilderSetter, withDocument } from "../terminal/document.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { createReporter } from "../terminal/reporter.ts";
 
@@ -37,10 +37,13 @@ type DriftOption =
  * Runs `conn3x drift`. The exit code is 0 if there is no drift, 1 for an error, 2 for drift, and 3 if no drift was
  * found but a host could not be read.
  */
-export const runDrift = (context: Context<DriftOption>): Promise<ExitCode> =>
+export const runDrift = (context: CommandContext<DriftOption>): Promise<ExitCode> =>
   withDocument(context, (terminal, publish) => showDrift({ ...context, terminal }, publish));
 
-async function showDrift(context: Context<DriftOption>, publish: Publish): Promise<ExitCode> {
+async function showDrift(
+  context: CommandContext<DriftOption>,
+  publish: ReportBuilderSetter,
+): Promise<ExitCode> {
   const { terminal, options, engine } = context;
   const json = options.flag("json");
   const report = createReporter(json ? { report: () => {} } : terminal);
@@ -73,7 +76,7 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
 }
 
 function reportFailure(
-  terminal: Context["terminal"],
+  terminal: CommandContext["terminal"],
   json: boolean,
   diagnostics: Plan["diagnostics"],
 ): ExitCode {

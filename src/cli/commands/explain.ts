@@ -3,12 +3,12 @@ import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { diagnosticCodes } from "../explain/diagnostic-codes.generated.ts";
 import { formatExplanation, formatExplanationList, formatRule } from "../explain/explanation-text.ts";
 import { topics } from "../explain/topics.ts";
 
-export async function runExplain({ terminal, args: [code] }: Context): Promise<ExitCode> {
+export async function runExplain({ terminal, args: [code] }: CommandContext): Promise<ExitCode> {
   const { width } = terminal;
   if (code === undefined) {
     terminal.out(

@@ -17,23 +17,23 @@ import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { checkAccess, grantAccess, isBoundaryError } from "../../platform/files/boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 
-type FmtOption = FlagSpec<"check" | "diff" | "list" | "recursive" | "write">;
+type FmtOption = BooleanOptionSpec<"check" | "diff" | "list" | "recursive" | "write">;
 
 /** Matches the names of circuit files and of the files that `tofu fmt` formats. */
 const formattableFilePattern = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
 
-interface FormatRun {
-  readonly context: Context<FmtOption>;
+interface FmtCommandState {
+  readonly context: CommandContext<FmtOption>;
   readonly problems: Diagnostic[];
   changed: boolean;
 }
 
-export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
+export async function runFmt(context: CommandContext<FmtOption>): Promise<ExitCode> {
   const { terminal, options, args } = context;
-  const work: FormatRun = { context, problems: [], changed: false };
+  const work: FmtCommandState = { context, problems: [], changed: false };
   for (const path of args.length === 0 ? ["."] : args) {
     if (path === "-") formatInput(work);
     else if (isPermitted(path, work, () => grantAccess(path, "write", "directory")))
@@ -49,7 +49,7 @@ export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
  * Calls `check` and returns whether the file may be formatted. A symbolic link that points outside the permitted
  * directories is skipped with a warning rather than an error, because projects often symlink shared files.
  */
-function isPermitted(path: string, { problems }: FormatRun, check: () => void): boolean {
+function isPermitted(path: string, { problems }: FmtCommandState, check: () => void): boolean {
   try {
     check();
     return true;
@@ -97,7 +97,7 @@ function listFormattableFiles(path: string, recursive: boolean, problems: Diagno
   }
 }
 
-function formatFile(path: string, work: FormatRun): void {
+function formatFile(path: string, work: FmtCommandState): void {
   const { terminal, options } = work.context;
   // Check that the path is permitted before reading it, because `-diff` and syntax errors would print the file's
   // content. Only regular files need the check, since reading any other path fails anyway.
@@ -126,7 +126,7 @@ function formatFile(path: string, work: FormatRun): void {
 }
 
 /** Formats standard input and writes the result to standard output. */
-function formatInput(work: FormatRun): void {
+function formatInput(work: FmtCommandState): void {
   const { terminal, options } = work.context;
   const text = readUtf8(0, work);
   const canonical = text === undefined ? undefined : formatIfValid("<stdin>", text, work);
@@ -136,7 +136,7 @@ function formatInput(work: FormatRun): void {
   else if (!options.flag("check")) terminal.data(canonical);
 }
 
-function formatIfValid(name: string, text: string, { problems }: FormatRun): string | undefined {
+function formatIfValid(name: string, text: string, { problems }: FmtCommandState): string | undefined {
   const { diagnostics } = parseFile(new SourceFile(name, text));
   if (!hasErrors(diagnostics)) return formatText(text);
   problems.push(...diagnostics);
@@ -149,7 +149,7 @@ function formatIfValid(name: string, text: string, { problems }: FormatRun): str
  */
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-function readUtf8(path: string | 0, { problems }: FormatRun): string | undefined {
+function readUtf8(path: string | 0, { problems }: FmtCommandState): string | undefined {
   try {
     return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
   } catch (error) {

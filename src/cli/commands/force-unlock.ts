@@ -1,14 +1,14 @@
 /** @module Implements `conn3x force-unlock`, which releases a stale state lock. */
 
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { createStateRequest, reportStateResult } from "../engine-requests.ts";
 import { approvalRequiredError, promptForApproval } from "../terminal/approval.ts";
 
-type UnlockOption = StateOption | EngineOption | FlagSpec<"force">;
+type UnlockOption = StateOption | EngineOption | BooleanOptionSpec<"force">;
 
-export async function runForceUnlock(context: Context<UnlockOption>): Promise<ExitCode> {
+export async function runForceUnlock(context: CommandContext<UnlockOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const [lockId = ""] = args;
   const confirm = (stateName: string) => confirmUnlock(context, stateName);
@@ -18,7 +18,10 @@ export async function runForceUnlock(context: Context<UnlockOption>): Promise<Ex
   return reportStateResult(terminal, result);
 }
 
-async function confirmUnlock({ terminal, options }: Context<UnlockOption>, name: string): Promise<boolean> {
+async function confirmUnlock(
+  { terminal, options }: CommandContext<UnlockOption>,
+  name: string,
+): Promise<boolean> {
   if (options.flag("force")) return true;
   const question = {
     command: "Force-unlock",

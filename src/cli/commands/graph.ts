@@ -3,10 +3,10 @@ import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { buildResourceGraph, type GraphNode } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
-export async function runGraph({ terminal }: Context): Promise<ExitCode> {
+export async function runGraph({ terminal }: CommandContext): Promise<ExitCode> {
   const { configuration } = await readConfiguration({ lists: [] });
   const found = buildResourceGraph(configuration, providerSchema);
   const diagnostics = hasErrors(configuration.diagnostics) ? configuration.diagnostics : found.diagnostics;

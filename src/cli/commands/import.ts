@@ -1,10 +1,10 @@
 /** @module Implements `conn3x import`, which adds an existing object to the state. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   EngineOption,
-  InputOption,
+  InteractiveInputOption,
   LockOption,
   LoginOption,
   StateOption,
@@ -15,9 +15,9 @@ import { preparePoolOptions, withSessions } from "../sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { createReporter } from "../terminal/reporter.ts";
 
-type ImportOption = StateOption | EngineOption | LockOption | LoginOption | InputOption;
+type ImportOption = StateOption | EngineOption | LockOption | LoginOption | InteractiveInputOption;
 
-export async function runImport(context: Context<ImportOption>): Promise<ExitCode> {
+export async function runImport(context: CommandContext<ImportOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const [address = "", id = ""] = args;
   const report = createReporter(terminal);

@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, ListSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec, RepeatableOptionSpec } from "../command-line/option.ts";
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { exampleText } from "../configuration/example.ts";
@@ -14,13 +14,13 @@ import { createConnector, getLockTimeout } from "../engine-requests.ts";
 type InitOption =
   | LockOption
   | EngineOption
-  | ListSpec<"backend-config">
-  | FlagSpec<"example" | "migrate-state" | "reconfigure" | "upgrade">;
+  | RepeatableOptionSpec<"backend-config">
+  | BooleanOptionSpec<"example" | "migrate-state" | "reconfigure" | "upgrade">;
 
 const exampleFileName = "main.circuit.hcl";
 
 /** Checks the configuration and initializes the engine. With `-example`, it first creates an example configuration. */
-export async function runInit({ terminal, options, engine }: Context<InitOption>): Promise<ExitCode> {
+export async function runInit({ terminal, options, engine }: CommandContext<InitOption>): Promise<ExitCode> {
   if (options.flag("example") && !writeExample(terminal)) return 1;
   const { configuration } = await readConfiguration({ lists: [] });
   terminal.report(configuration.diagnostics);
@@ -57,7 +57,7 @@ export async function runInit({ terminal, options, engine }: Context<InitOption>
   return 0;
 }
 
-function writeExample(terminal: Context["terminal"]): boolean {
+function writeExample(terminal: CommandContext["terminal"]): boolean {
   if (existsSync(exampleFileName)) {
     terminal.report([
       errorDiagnostic(

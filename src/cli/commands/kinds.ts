@@ -3,10 +3,10 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { documentedKinds } from "../../resources/index.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { formatKind, formatKindList, getKindDisplayName } from "../reference/kind-text.ts";
 
-export async function runKinds({ terminal, args }: Context): Promise<ExitCode> {
+export async function runKinds({ terminal, args }: CommandContext): Promise<ExitCode> {
   const all = documentedKinds();
   const [requested] = args;
   if (requested === undefined) {

@@ -1,18 +1,18 @@
 /** @module Implements `conn3x lint`, which runs the analyzers without connecting to hosts. */
-import type { Analysis } from "../../analyzers/finding.ts";
+import type { PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { countFindings } from "../../analyzers/report/findings-json.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatFindings, writeFindings } from "../analysis/findings-file.ts";
 import { lint } from "../analysis/lint.ts";
-import type { Context, ExitCode } from "../command.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
 import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
-import type { FlagSpec, ValueSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
-type LintOption = AnalyzerOption | ValueSpec<"format"> | FlagSpec<"json" | "strict">;
+type LintOption = AnalyzerOption | SingleValueOptionSpec<"format"> | BooleanOptionSpec<"json" | "strict">;
 
-export async function runLint({ terminal, options }: Context<LintOption>): Promise<ExitCode> {
+export async function runLint({ terminal, options }: CommandContext<LintOption>): Promise<ExitCode> {
   const source = await readConfiguration(options);
   const analysis = await lint(source, getSelectedAnalyzers(options));
   const diagnostics = analysisDiagnostics(analysis);
@@ -31,7 +31,7 @@ export async function runLint({ terminal, options }: Context<LintOption>): Promi
     : 0;
 }
 
-function formatSummary(analysis: Analysis): string {
+function formatSummary(analysis: PlanAnalysisResult): string {
   const { error_count: errors, warning_count: warnings, allowed_count: allowed } = countFindings(analysis);
   const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
   const found =

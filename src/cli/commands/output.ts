@@ -9,15 +9,15 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { showValue } from "../../values/show.ts";
 import { stringType } from "../../values/type.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { createStateRequest } from "../engine-requests.ts";
 import { outputText } from "../render/state.ts";
 
-type OutputOption = StateOption | EngineOption | FlagSpec<"json" | "raw">;
+type OutputCommandOption = StateOption | EngineOption | BooleanOptionSpec<"json" | "raw">;
 
-export async function runOutput(context: Context<OutputOption>): Promise<ExitCode> {
+export async function runOutput(context: CommandContext<OutputCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
@@ -35,7 +35,7 @@ export async function runOutput(context: Context<OutputOption>): Promise<ExitCod
 }
 
 function showAll(
-  { terminal, options }: Context<OutputOption>,
+  { terminal, options }: CommandContext<OutputCommandOption>,
   outputs: ReadonlyMap<string, StateOutput>,
 ): ExitCode {
   if (options.flag("raw")) {
@@ -55,7 +55,11 @@ function showAll(
 }
 
 /** Prints a single output. A sensitive value is not hidden, because the user requested it by name. */
-function showOne({ terminal, options }: Context<OutputOption>, name: string, output: StateOutput): ExitCode {
+function showOne(
+  { terminal, options }: CommandContext<OutputCommandOption>,
+  name: string,
+  output: StateOutput,
+): ExitCode {
   if (options.flag("json")) {
     terminal.json(`${compactJson(output.value)}\n`);
     return 0;

@@ -6,8 +6,8 @@ import { type Plan, planHasChanges } from "../../engine/index.ts";
 import { planJson } from "../../engine/json/index.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { createUrnResolver } from "../../values/urn.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
 import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
 import { wereAllHostsReached } from "../render/unread-hosts.ts";
 import { withPlan } from "../run-session.ts";
@@ -15,10 +15,10 @@ import { withPlan } from "../run-session.ts";
 type PlanOption =
   | RunOption
   | PlanModeOption
-  | FlagSpec<"detailed-exitcode">
-  | ValueSpec<"out" | "plan-json" | "diff">;
+  | BooleanOptionSpec<"detailed-exitcode">
+  | SingleValueOptionSpec<"out" | "plan-json" | "diff">;
 
-export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
+export async function runPlan(context: CommandContext<PlanOption>): Promise<ExitCode> {
   const { terminal, options, engine } = context;
   const mode = getPlanMode(options);
   if (mode === undefined) {
@@ -72,7 +72,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
 }
 
 /** Returns the plan mode that the options select, or undefined if both `-destroy` and `-refresh-only` are set. */
-export function getPlanMode(options: Options<PlanModeOption>): Plan["mode"] | undefined {
+export function getPlanMode(options: ParsedOptions<PlanModeOption>): Plan["mode"] | undefined {
   const [destroys, refreshesOnly] = [options.flag("destroy"), options.flag("refresh-only")];
   if (destroys && refreshesOnly) return undefined;
   return destroys ? "destroy" : refreshesOnly ? "refresh-only" : "normal";

@@ -4,8 +4,12 @@ import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { selectHosts, type TargetHost } from "../../engine/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../host/ssh/index.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, ListSpec, ValueSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type {
+  BooleanOptionSpec,
+  RepeatableOptionSpec,
+  SingleValueOptionSpec,
+} from "../command-line/option.ts";
 import type { LoginOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
@@ -13,14 +17,14 @@ import { createWarningHandler, preparePoolOptions } from "../sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 
-type HostCommandOption =
+type AdHocCommandOption =
   | LoginOption
-  | ListSpec<"circuit" | "limit">
-  | ValueSpec<"parallelism">
-  | FlagSpec<"json">;
+  | RepeatableOptionSpec<"circuit" | "limit">
+  | SingleValueOptionSpec<"parallelism">
+  | BooleanOptionSpec<"json">;
 
 /** Runs a command on the selected hosts in parallel. The exit code is 1 if the command fails on any host. */
-export async function runRun(context: Context<HostCommandOption>): Promise<ExitCode> {
+export async function runRun(context: CommandContext<AdHocCommandOption>): Promise<ExitCode> {
   const { terminal, options } = context;
   const json = options.flag("json");
   const reported: Diagnostic[] = [];
@@ -38,13 +42,13 @@ export async function runRun(context: Context<HostCommandOption>): Promise<ExitC
   return failed ? 1 : 0;
 }
 
-interface OutputHandlers {
+interface HostOutputHandlers {
   report(found: readonly Diagnostic[]): void;
   /** Receives the output of a host as soon as that host has finished. */
   relay(output: HostOutput): void;
 }
 
-interface CommandResults {
+interface AdHocCommandResults {
   /** The output of each host, in the order in which the configuration lists the hosts. */
   readonly outputs: readonly HostOutput[];
   /** Whether the run was interrupted. */
@@ -52,11 +56,11 @@ interface CommandResults {
 }
 
 async function runOnHosts(
-  context: Context<HostCommandOption>,
-  { report, relay }: OutputHandlers,
-): Promise<CommandResults> {
+  context: CommandContext<AdHocCommandOption>,
+  { report, relay }: HostOutputHandlers,
+): Promise<AdHocCommandResults> {
   const { terminal, options, args } = context;
-  const nothing: CommandResults = { outputs: [], stopped: false };
+  const nothing: AdHocCommandResults = { outputs: [], stopped: false };
   const { configuration, variables, diagnostics } = await readConfiguration(options);
   const opened = await preparePoolOptions(context, { configuration, variables }, report);
   if ("problem" in opened) {
@@ -115,7 +119,7 @@ async function runOnHost(
   target: TargetHost,
   script: string,
   sessions: SessionPool,
-  { report, relay }: OutputHandlers,
+  { report, relay }: HostOutputHandlers,
 ): Promise<HostOutput> {
   try {
     if (!("login" in target)) throw unknownLoginError(target.host);

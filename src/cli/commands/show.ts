@@ -12,12 +12,12 @@ import {
 import { planJson, stateJson } from "../../engine/json/index.ts";
 import { stepName } from "../../values/step-name.ts";
 import { createUrnResolver } from "../../values/urn.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec, Options } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
 import type {
   EngineOption,
   PlanDisplayOption,
-  SessionOption,
+  RunSessionOption,
   StateOption,
 } from "../command-line/shared-options.ts";
 import { createStateRequest } from "../engine-requests.ts";
@@ -26,9 +26,9 @@ import { type PlanSettings, withPlan } from "../run-session.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-type ShowOption = StateOption | EngineOption | PlanDisplayOption | FlagSpec<"json">;
+type ShowCommandOption = StateOption | EngineOption | PlanDisplayOption | BooleanOptionSpec<"json">;
 
-export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
+export async function runShow(context: CommandContext<ShowCommandOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const [path] = args;
   const asDocument = isDocument(options.value("format")) || options.value("out") !== undefined;
@@ -56,7 +56,7 @@ const savedPlanRequiredError = errorDiagnostic(
 );
 
 /** Reconstructs a plan from its file and prints it, without connecting to hosts. */
-async function showPlan(context: Context<ShowOption>, path: string): Promise<ExitCode> {
+async function showPlan(context: CommandContext<ShowCommandOption>, path: string): Promise<ExitCode> {
   const saved = await context.engine.openPlanFile(path);
   if ("problem" in saved) {
     context.terminal.report([saved.problem]);
@@ -65,9 +65,12 @@ async function showPlan(context: Context<ShowOption>, path: string): Promise<Exi
   return renderSavedPlan(context, { mode: saved.mode, operation: "OperationTypePlan", saved });
 }
 
-async function renderSavedPlan(context: Context<ShowOption>, planning: PlanSettings): Promise<ExitCode> {
+async function renderSavedPlan(
+  context: CommandContext<ShowCommandOption>,
+  planning: PlanSettings,
+): Promise<ExitCode> {
   const { terminal, options, engine } = context;
-  const displayOptions: Options<SessionOption | FlagSpec<"refresh">> = {
+  const displayOptions: ParsedOptions<RunSessionOption | BooleanOptionSpec<"refresh">> = {
     flag: (name) =>
       name === "refresh" ||
       (name === "expand" || name === "verbose" || name === "show-replace-steps" ? options.flag(name) : false),
@@ -101,7 +104,7 @@ const withoutWarnings = (terminal: Terminal): Terminal => ({
 
 /** Prints the given instances and any outputs in human-readable form. Returns 1 if an instance cannot be decoded. */
 export function showInstances(
-  terminal: Context["terminal"],
+  terminal: CommandContext["terminal"],
   instances: readonly StoredInstance[],
   { outputs }: Pick<StateFile, "outputs">,
 ): ExitCode {

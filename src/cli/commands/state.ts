@@ -4,16 +4,16 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { formatState, listStoredInstances, selectInstances } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { LockOption, StateOption } from "../command-line/shared-options.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { showInstances } from "./show.ts";
 
-type EditOption = StateOption | LockOption | FlagSpec<"dry-run">;
+type StateEditCommandOption = StateOption | LockOption | BooleanOptionSpec<"dry-run">;
 
 /** Prints the addresses of the instances that the arguments select, or of all instances. */
-export async function runStateList(context: Context<StateOption>): Promise<ExitCode> {
+export async function runStateList(context: CommandContext<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
@@ -33,7 +33,7 @@ export async function runStateList(context: Context<StateOption>): Promise<ExitC
 }
 
 /** Prints the selected instances. As in OpenTofu, deposed objects appear only in `conn3x show`. */
-export async function runStateShow(context: Context<StateOption>): Promise<ExitCode> {
+export async function runStateShow(context: CommandContext<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
@@ -50,7 +50,7 @@ export async function runStateShow(context: Context<StateOption>): Promise<ExitC
 }
 
 /** Prints the state as JSON. As in OpenTofu, the output is empty if there is no state. */
-export async function runStatePull(context: Context<StateOption>): Promise<ExitCode> {
+export async function runStatePull(context: CommandContext<StateOption>): Promise<ExitCode> {
   const { terminal, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
@@ -63,7 +63,7 @@ export async function runStatePull(context: Context<StateOption>): Promise<ExitC
 
 /** Replaces the state with the contents of a file or of standard input. */
 export async function runStatePush(
-  context: Context<StateOption | LockOption | FlagSpec<"force">>,
+  context: CommandContext<StateOption | LockOption | BooleanOptionSpec<"force">>,
 ): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const [path = ""] = args;
@@ -85,7 +85,7 @@ export async function runStatePush(
 }
 
 /** Removes instances from the state and leaves their objects on the hosts. */
-export async function runStateRm(context: Context<EditOption>): Promise<ExitCode> {
+export async function runStateRm(context: CommandContext<StateEditCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const request = createEditRequest(context);
   const { dryRun } = request;
@@ -103,7 +103,7 @@ export async function runStateRm(context: Context<EditOption>): Promise<ExitCode
 }
 
 /** Moves an instance, a resource or a module to another address. */
-export async function runStateMv(context: Context<EditOption>): Promise<ExitCode> {
+export async function runStateMv(context: CommandContext<StateEditCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const [source = "", destination = ""] = args;
   const request = createEditRequest(context);
@@ -114,7 +114,7 @@ export async function runStateMv(context: Context<EditOption>): Promise<ExitCode
   return exitCode;
 }
 
-const createEditRequest = (context: Context<EditOption>) => ({
+const createEditRequest = (context: CommandContext<StateEditCommandOption>) => ({
   ...createStateRequest(context),
   lockTimeout: getLockTimeout(context.options),
   dryRun: context.options.flag("dry-run"),

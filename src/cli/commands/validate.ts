@@ -4,17 +4,21 @@ import { collectConfigurations, loadConfiguration } from "../../compiler/index.t
 import { hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";
 import { collectVariables } from "../configuration/variables.ts";
 import { createConnector } from "../engine-requests.ts";
 
-type ValidateOption = EngineOption | FlagSpec<"json">;
+type ValidateOption = EngineOption | BooleanOptionSpec<"json">;
 
 const directory = ".";
 
-export async function runValidate({ terminal, options, engine }: Context<ValidateOption>): Promise<ExitCode> {
+export async function runValidate({
+  terminal,
+  options,
+  engine,
+}: CommandContext<ValidateOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, options.lists);
   // Warnings about SSH settings are dropped, because the output may have to be a single JSON document.

@@ -1,10 +1,13 @@
 /** @module Implements `conn3x version`. */
 
 import { version } from "../../core/index.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 
-export async function runVersion({ terminal, options }: Context<FlagSpec<"json">>): Promise<ExitCode> {
+export async function runVersion({
+  terminal,
+  options,
+}: CommandContext<BooleanOptionSpec<"json">>): Promise<ExitCode> {
   terminal.data(options.flag("json") ? versionJson() : versionText());
   return 0;
 }

@@ -4,7 +4,7 @@ import { type Configuration, loadConfiguration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
-import type { ListOptionValues } from "../command-line/option.ts";
+import type { RepeatableOptionValues } from "../command-line/option.ts";
 import { collectVariables } from "./variables.ts";
 
 /** The configuration directory. `-chdir` has already been applied, so this is always the working directory. */
@@ -18,7 +18,9 @@ export interface ConfigurationWithVariables {
 }
 
 /** Loads the configuration and collects variable values from the environment, variables files and options. */
-export async function readConfiguration({ lists }: ListOptionValues): Promise<ConfigurationWithVariables> {
+export async function readConfiguration({
+  lists,
+}: RepeatableOptionValues): Promise<ConfigurationWithVariables> {
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, lists);
   return {

@@ -7,7 +7,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { compareText } from "../../values/set-order.ts";
-import type { ListOptionValues } from "../command-line/option.ts";
+import type { RepeatableOptionValues } from "../command-line/option.ts";
 import { type CollectedVariables, createFailedResult, readVariablesFile } from "./variables-file.ts";
 
 const environmentPrefix = "TF_VAR_";
@@ -20,7 +20,7 @@ const environmentPrefix = "TF_VAR_";
 export function collectVariables(
   directory: string,
   environment: Readonly<Record<string, string | undefined>>,
-  lists: ListOptionValues["lists"],
+  lists: RepeatableOptionValues["lists"],
 ): CollectedVariables {
   const parts: CollectedVariables[] = [
     readEnvironmentVariables(environment),
@@ -38,7 +38,7 @@ export function collectVariables(
 export function readVariableOption({
   name,
   value,
-}: ListOptionValues["lists"][number]): CollectedVariables | undefined {
+}: RepeatableOptionValues["lists"][number]): CollectedVariables | undefined {
   if (name === "var") return parseVarOption(value);
   return name === "var-file" ? readVariablesFile(value, true) : undefined;
 }

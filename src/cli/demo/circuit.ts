@@ -1,7 +1,7 @@
 /** @module Contains the demo's configuration, which resembles a typical first circuit. */
 
 /** The connection settings and root directory of the demo host. */
-export interface CircuitHost {
+export interface DemoHostSettings {
   readonly address: string;
   readonly port: number;
   readonly user: string;
@@ -14,9 +14,9 @@ export interface CircuitHost {
 export const files = { circuit: "web.circuit.hcl", template: "web.conf.tftpl", key: "id_demo" } as const;
 
 /** Returns the path of the service's configuration file on the demo host. */
-export const configPath = (host: CircuitHost): string => `${host.root}/etc/web.conf`;
+export const configPath = (host: DemoHostSettings): string => `${host.root}/etc/web.conf`;
 
-export const circuitText = (host: CircuitHost): string => `locals {
+export const circuitText = (host: DemoHostSettings): string => `locals {
   root = "${host.root}"
 }
 

@@ -74,7 +74,7 @@ interface DemoContext {
   readonly stage: DemoRuntime;
   readonly host: DemoHost;
   readonly directory: string;
-  readonly shell: Shell;
+  readonly shell: DemoShell;
   readonly stopped: AbortSignal;
 }
 
@@ -234,14 +234,14 @@ async function runOnHost({ stage, shell }: DemoContext, command: string): Promis
   return output.trim();
 }
 
-interface Shell {
+interface DemoShell {
   /** Runs a command and returns its standard output followed by its standard error. */
   run(command: string): Promise<string>;
   close(): Promise<void>;
 }
 
 /** Creates a shell on the demo host that uses a separate connection from the `conn3x` commands. */
-function createShell(host: DemoHost): Shell {
+function createShell(host: DemoHost): DemoShell {
   const pool = createSessionPool();
   const session = pool.session(resolveLogin({ ...host.login, host: "demo" }));
   return {

@@ -3,12 +3,12 @@
  */
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
-import type { Explanation, Topic } from "./explanation.ts";
+import type { DiagnosticExplanation, ExplanationTopic } from "./explanation.ts";
 
 /** Formats the explanation of `code`. Examples are not wrapped, so that they can be copied. */
 export function formatExplanation(
   code: string,
-  { title, cause, fix, example, notes = [], guide }: Explanation,
+  { title, cause, fix, example, notes = [], guide }: DiagnosticExplanation,
   width: number,
 ): string {
   return layOut(
@@ -41,10 +41,10 @@ export const formatRule = (id: string, { description, help, example }: BuiltInRu
   );
 
 /** Lists the explained codes with their titles, grouped by topic. */
-export function formatExplanationList(topics: readonly Topic[], width: number): string {
+export function formatExplanationList(topics: readonly ExplanationTopic[], width: number): string {
   const codes = topics.flatMap(({ explanations }) => explanations.flatMap(({ codes }) => codes));
   const column = Math.max(...codes.map(({ length }) => length)) + 2;
-  const rows = ({ codes, title }: Explanation) =>
+  const rows = ({ codes, title }: DiagnosticExplanation) =>
     codes.map((code) => hangingIndent(`  ${code.padEnd(column)}`, title, width));
   return topics
     .map(({ title, explanations }) => `${title}:\n${explanations.flatMap(rows).join("\n")}\n`)

@@ -2,31 +2,31 @@
 import type { ExplainedCode } from "./explained-codes.ts";
 
 /** Paragraphs of plain text with code in backticks. A paragraph that starts with `- ` is a list item. */
-export type Paragraphs = readonly string[];
+export type ExplanationParagraphs = readonly string[];
 
 /** Background and advice for one diagnostic code, or for several related codes. */
-export interface Explanation {
+export interface DiagnosticExplanation {
   /** The diagnostic codes that the explanation covers. The first is its heading in docs/reference/errors.md. */
   readonly codes: readonly [ExplainedCode, ...ExplainedCode[]];
   readonly title: string;
-  readonly cause: Paragraphs;
+  readonly cause: ExplanationParagraphs;
   /** The instructions for fixing the problem. The last paragraph introduces the example. */
-  readonly fix: Paragraphs;
+  readonly fix: ExplanationParagraphs;
   readonly example: { readonly language: "hcl" | "sh" | "text"; readonly text: string };
   /** Notes about edge cases, which are shown after the example. */
-  readonly notes?: Paragraphs;
+  readonly notes?: ExplanationParagraphs;
   /** The name of a page in `docs` that covers the subject. */
   readonly guide?: `${string}.md`;
 }
 
-export interface Topic {
+export interface ExplanationTopic {
   readonly title: string;
-  readonly explanations: readonly Explanation[];
+  readonly explanations: readonly DiagnosticExplanation[];
 }
 
-export const hcl = (text: string): Explanation["example"] => ({ language: "hcl", text });
+export const hcl = (text: string): DiagnosticExplanation["example"] => ({ language: "hcl", text });
 
-export const shell = (...lines: readonly string[]): Explanation["example"] => ({
+export const shell = (...lines: readonly string[]): DiagnosticExplanation["example"] => ({
   language: "sh",
   text: lines.join("\n"),
 });

@@ -2,11 +2,11 @@
 import type { Event, EventSubject } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
-import { getResourceFields, type LineFormatter } from "./ui-line.ts";
+import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
 
 export type ApplyAction = Extract<Event, { kind: "apply_start" }>["action"];
 
-export interface EventLines {
+export interface JsonEventFormatter {
   /** Formats an event as a JSON line. Returns undefined for diagnostics, which are formatted separately. */
   event(event: Event): string | undefined;
   /** Formats the progress line of a running operation. `elapsed` is in milliseconds. */
@@ -18,10 +18,10 @@ export interface EventLines {
  * address.
  */
 export function createEventLines(
-  line: LineFormatter,
+  line: JsonLineFormatter,
   urnOf: UrnResolver,
   reasons: ReadonlyMap<string, ReturnType<typeof reasonData>>,
-): EventLines {
+): JsonEventFormatter {
   const hook = (event: Event, suffix: string, more: object, level: "info" | "warn" | "error" = "info") => {
     if (event.kind === "diagnostic") return undefined;
     const { subject } = event;

@@ -7,14 +7,14 @@ import { objectJson, plainJson } from "../../engine/json/index.ts";
 import { formatAddress, formatModulePath, parseAddress, withoutDeposedKey } from "../../values/address.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 
-type Level = "info" | "warn" | "error";
+type JsonLogLevel = "info" | "warn" | "error";
 
 /**
  * A function that formats one JSON line, including the newline. `rest` maps additional field names to serialized JSON
  * values.
  */
-export type LineFormatter = (
-  level: Level,
+export type JsonLineFormatter = (
+  level: JsonLogLevel,
   message: string,
   type: string,
   rest: Readonly<Record<string, string>>,
@@ -22,7 +22,7 @@ export type LineFormatter = (
 
 /** Creates a line formatter that reads its timestamps from `now`. */
 export const createLineFormatter =
-  (now: () => Date): LineFormatter =>
+  (now: () => Date): JsonLineFormatter =>
   (level, message, type, rest) =>
     `${objectJson({
       "@level": plainJson(level),

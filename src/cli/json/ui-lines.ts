@@ -9,7 +9,7 @@ import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
 import { plainJson, reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
-import { createEventLines, type EventLines } from "./ui-event-lines.ts";
+import { createEventLines, type JsonEventFormatter } from "./ui-event-lines.ts";
 import { createLineFormatter } from "./ui-line.ts";
 import { formatOutcomeLines } from "./ui-outcome-lines.ts";
 import { formatPlanLines } from "./ui-plan-lines.ts";
@@ -18,7 +18,7 @@ import { formatPlanLines } from "./ui-plan-lines.ts";
 const uiVersion = "1.2";
 
 /** The formatters for the JSON lines of a run. Each line ends with a newline. */
-export interface UiLines extends EventLines {
+export interface JsonUiFormatters extends JsonEventFormatter {
   version(version: string): string;
   diagnostic(diagnostic: Diagnostic): string;
   /** Formats the drift, changes, summary and outputs of a plan. */
@@ -27,7 +27,7 @@ export interface UiLines extends EventLines {
 }
 
 /** Creates the JSON line formatters for one run. Tests can pass `now` to control the timestamps. */
-export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): UiLines {
+export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): JsonUiFormatters {
   const line = createLineFormatter(now);
   const reasons = new Map<string, ReturnType<typeof reasonData>>();
   return {

@@ -3,9 +3,9 @@ import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts"
 import { exactJson, objectJson, plainJson } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isMarked, type Value } from "../../values/value.ts";
-import type { LineFormatter } from "./ui-line.ts";
+import type { JsonLineFormatter } from "./ui-line.ts";
 
-export function formatOutcomeLines(plan: Plan, outcome: ApplyOutcome, line: LineFormatter): string {
+export function formatOutcomeLines(plan: Plan, outcome: ApplyOutcome, line: JsonLineFormatter): string {
   const operation = plan.mode === "destroy" ? "destroy" : "apply";
   const summary = formatSummaryLine(operation, plan, outcome, line);
   if (operation === "destroy" || !isComplete(outcome)) return summary;
@@ -17,7 +17,7 @@ function formatSummaryLine(
   operation: "apply" | "destroy",
   plan: Plan,
   outcome: ApplyOutcome,
-  line: LineFormatter,
+  line: JsonLineFormatter,
 ): string {
   const { created, updated, replaced, deleted, kept = 0, imported = 0, failed, notDone } = outcome;
   const counts = {

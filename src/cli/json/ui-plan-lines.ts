@@ -4,9 +4,9 @@ import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/
 import { valuesEqual } from "../../values/equal.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
-import { getResourceFields, type LineFormatter } from "./ui-line.ts";
+import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
 
-export function formatPlanLines(plan: Plan, line: LineFormatter, urnOf: UrnResolver): string {
+export function formatPlanLines(plan: Plan, line: JsonLineFormatter, urnOf: UrnResolver): string {
   return [
     ...plan.changes.flatMap((one) => formatDriftLine(one, line, urnOf)),
     ...plan.changes.flatMap((one) => formatChangeLine(one, line, urnOf)),
@@ -21,7 +21,7 @@ export function formatPlanLines(plan: Plan, line: LineFormatter, urnOf: UrnResol
   ].join("");
 }
 
-function formatDriftLine(one: PlannedChange, line: LineFormatter, urnOf: UrnResolver): readonly string[] {
+function formatDriftLine(one: PlannedChange, line: JsonLineFormatter, urnOf: UrnResolver): readonly string[] {
   const gone = one.decision.reasons.some(({ kind }) => kind === "gone");
   if (one.decision.drift.length === 0 && !gone) return [];
   const action = gone ? "delete" : "update";
@@ -30,7 +30,11 @@ function formatDriftLine(one: PlannedChange, line: LineFormatter, urnOf: UrnReso
   return [line("info", message, "resource_drift", { change: plainJson(change) })];
 }
 
-function formatChangeLine(one: PlannedChange, line: LineFormatter, urnOf: UrnResolver): readonly string[] {
+function formatChangeLine(
+  one: PlannedChange,
+  line: JsonLineFormatter,
+  urnOf: UrnResolver,
+): readonly string[] {
   const action = getActionName(one);
   if (action === undefined) return [];
   const { movedFrom, importing } = one;
@@ -55,7 +59,7 @@ function getActionName({ decision, movedFrom, importing }: PlannedChange): strin
   return movedFrom === undefined ? undefined : "move";
 }
 
-function formatSummaryLine(plan: Plan, line: LineFormatter): string {
+function formatSummaryLine(plan: Plan, line: JsonLineFormatter): string {
   const counts = countChanges(plan);
   const imports = counts.import === 0 ? "" : `${counts.import} to import, `;
   const text = `Plan: ${imports}${counts.add} to add, ${counts.change} to change, ${counts.remove} to destroy.`;

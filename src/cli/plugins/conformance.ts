@@ -3,14 +3,14 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type * as Suite from "../../sdk/conformance/conformance.ts";
-import type { Context, ExitCode } from "../command.ts";
-import { parseDuration, type ValueSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import { parseDuration, type SingleValueOptionSpec } from "../command-line/option.ts";
 
 export async function runPluginTest({
   terminal,
   options,
   args,
-}: Context<ValueSpec<"cases" | "silence">>): Promise<ExitCode> {
+}: CommandContext<SingleValueOptionSpec<"cases" | "silence">>): Promise<ExitCode> {
   const { testPlugin }: typeof Suite = createRequire(__filename)("./conn3x-conformance.cjs");
   const program = args[0]!;
   const cases = options.value("cases") ?? join(dirname(program), "conformance.json");

@@ -7,8 +7,8 @@ import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { getPluginKindName } from "../../plugins/resource/kind-name.ts";
 import { resourcePrefix } from "../../plugins/settings-file.ts";
-import type { Context, ExitCode } from "../command.ts";
-import type { ValueSpec } from "../command-line/option.ts";
+import type { CommandContext, ExitCode } from "../command.ts";
+import type { SingleValueOptionSpec } from "../command-line/option.ts";
 
 const packagePrefix = "conn3x-kind-";
 
@@ -16,7 +16,7 @@ export async function runPluginNew({
   terminal,
   options,
   args,
-}: Context<ValueSpec<"language">>): Promise<ExitCode> {
+}: CommandContext<SingleValueOptionSpec<"language">>): Promise<ExitCode> {
   const language = options.value("language") ?? "typescript";
   // A TypeScript plug-in is an npm package that Conn3x imports. A plug-in in any other language is an executable that
   // implements the gRPC service in `resource.proto`.

@@ -1,8 +1,8 @@
 /** @module Declares the `conn3x plugin` subcommands for plug-in authors. */
-import { type Command, command } from "../command.ts";
+import { type CommandDefinition, command } from "../command.ts";
 import { checkDuration, oneOf } from "../command-line/option.ts";
 
-export const pluginCommands: readonly Command[] = [
+export const pluginCommands: readonly CommandDefinition[] = [
   command({
     name: "plugin new",
     summary: "Create a step kind with tests from a template",

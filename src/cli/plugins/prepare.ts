@@ -6,8 +6,8 @@ import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { lockFile } from "../../plugins/program/lock-file.ts";
 import { pinPrograms } from "../../plugins/program/pinning.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
-import type { Context } from "../command.ts";
-import type { FlagSpec } from "../command-line/option.ts";
+import type { CommandContext } from "../command.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import { getNoExecFlag } from "../programs.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -15,10 +15,10 @@ import type { Terminal } from "../terminal/terminal.ts";
  * Loads the plug-ins and returns any errors. `conn3x init`, which is recognized by its `-upgrade` option, first pins
  * the plug-in executables.
  */
-export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
+export async function preparePlugins({ terminal, options }: CommandContext): Promise<readonly Diagnostic[]> {
   const flag = getNoExecFlag(options);
   const refused = flag && `${flag} is set`;
-  const upgrade = options.declaring<FlagSpec<"upgrade">>("upgrade")?.flag("upgrade");
+  const upgrade = options.declaring<BooleanOptionSpec<"upgrade">>("upgrade")?.flag("upgrade");
   const problem =
     upgrade === undefined
       ? undefined

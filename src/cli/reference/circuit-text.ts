@@ -1,5 +1,5 @@
 /** @module Formats the documentation of ready-made circuits for a terminal. */
-import { type Configuration, isGeneratedName, type Variable } from "../../compiler/index.ts";
+import { type Configuration, isGeneratedName, type VariableBlock } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { formatEntry, formatSummaryList } from "./kind-text.ts";
 
@@ -29,7 +29,7 @@ export function formatCircuit(page: string, { variables, outputs }: Configuratio
 const getSourceText = ({ file, start, end }: SourceRange): string => file.text.slice(start, end);
 
 /** Formats a variable. A multi-line type is printed below the description, including its comments. */
-function formatVariable(variable: Variable, width: number): string {
+function formatVariable(variable: VariableBlock, width: number): string {
   const type = variable.type === undefined ? "any" : getSourceText(variable.type);
   const isLong = type.includes("\n");
   const notes = [

@@ -1,12 +1,13 @@
 /** @module Renders the reference page of a command. */
-import { type Command, formatUsage } from "../command.ts";
+import { type CommandDefinition, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 
-export const getCommandPagePath = ({ name }: Command): string => `commands/${name.replaceAll(" ", "-")}.md`;
+export const getCommandPagePath = ({ name }: CommandDefinition): string =>
+  `commands/${name.replaceAll(" ", "-")}.md`;
 
-export function renderCommandPage(command: Command, globals: readonly OptionSpec[]): string {
+export function renderCommandPage(command: CommandDefinition, globals: readonly OptionSpec[]): string {
   const { name, summary, description = "", args = [], options } = command;
   return page(
     `# ${code(`conn3x ${name}`)}`,

@@ -8,7 +8,7 @@ import { getHandlerBlockName, isFacts } from "./kind-page.ts";
 import {
   formatDocComment,
   formatTypeScriptType,
-  type ModuleForm,
+  type GeneratedModuleVariant,
   objectType,
   renderModule,
 } from "./type-text.ts";
@@ -20,7 +20,7 @@ import {
 const stepOptions = ["ssh", "drift", "when", "on_remove", "managed", "removed_later"];
 const commonAttributes = ["id", "revision", "skipped", "applied"];
 
-export function constructKinds(form: ModuleForm): string {
+export function constructKinds(form: GeneratedModuleVariant): string {
   const kinds = documentedKinds();
   const facts = kinds.find(isFacts)!.schema;
   const common = Object.entries(facts.attributes).filter(([name]) => commonAttributes.includes(name));

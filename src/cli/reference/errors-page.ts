@@ -1,7 +1,7 @@
 /**
  * @module Renders the explanations of `conn3x explain` as a reference page.
  */
-import type { Explanation, Paragraphs } from "../explain/explanation.ts";
+import type { DiagnosticExplanation, ExplanationParagraphs } from "../explain/explanation.ts";
 import { topics } from "../explain/topics.ts";
 import { code, codeBlock, page } from "./markdown.ts";
 
@@ -14,7 +14,15 @@ export const errorsPage = (): string =>
     ...topics.flatMap(({ title, explanations }) => [`## ${title}`, ...explanations.flatMap(section)]),
   );
 
-function section({ codes: [first, ...others], title, cause, fix, example, notes = [], guide }: Explanation) {
+function section({
+  codes: [first, ...others],
+  title,
+  cause,
+  fix,
+  example,
+  notes = [],
+  guide,
+}: DiagnosticExplanation) {
   return [
     `### ${code(first)}`,
     `**${title}.**${others.length === 0 ? "" : ` This section also covers ${others.map(code).join(" and ")}.`}`,
@@ -28,7 +36,7 @@ function section({ codes: [first, ...others], title, cause, fix, example, notes 
 }
 
 /** Joins paragraphs, without empty lines between the items of a list. */
-const markdown = (paragraphs: Paragraphs): string =>
+const markdown = (paragraphs: ExplanationParagraphs): string =>
   paragraphs.join("\n\n").replace(/^(- .*\n)\n(?=- )/gm, "$1");
 
 /** Returns the link target of each explained code, relative to `docs/reference`. */

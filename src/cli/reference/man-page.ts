@@ -1,5 +1,5 @@
 /** @module Generates the conn3x(1) manual page with the macros from groff_man(7). */
-import { type Command, formatUsage } from "../command.ts";
+import { type CommandDefinition, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { commandSet } from "../commands.ts";
@@ -36,7 +36,7 @@ export function manPage(version: string): string {
   ].join("\n");
 }
 
-const commandSection = (command: Command): readonly string[] => [
+const commandSection = (command: CommandDefinition): readonly string[] => [
   `.SS ${toRoff(`conn3x ${command.name} ${formatUsage(command)}`)}`,
   toRoff(`${command.summary}. ${command.description ?? ""}`),
   ...(command.args ?? []).map(({ name, description }) => item(name, description)),

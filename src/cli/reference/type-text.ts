@@ -5,10 +5,10 @@ import type { Type } from "../../values/type.ts";
  * The variant of a generated module. `source` is the compact module in the repository. `declarations` is the published
  * variant, which includes the descriptions as doc comments for editors.
  */
-export type ModuleForm = "source" | "declarations";
+export type GeneratedModuleVariant = "source" | "declarations";
 
 /** Joins the lines of a generated module. Doc comments are removed from the `source` variant. */
-export function renderModule(form: ModuleForm, lines: readonly string[]): string {
+export function renderModule(form: GeneratedModuleVariant, lines: readonly string[]): string {
   const text = `${lines.join("\n")}\n`;
   return form === "source" ? text.replace(/\n\/\*\* .*? \*\/\n/gs, "") : text;
 }

@@ -21,7 +21,7 @@ import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { hasNoHostObject } from "./plan.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unread-hosts.ts";
 
-export interface OutcomeOptions {
+export interface ApplyOutcomeRenderOptions {
   readonly colors: Colors;
   readonly width: number;
   /** The result of each change. If it is omitted, the summary counts resource actions instead. */
@@ -43,7 +43,7 @@ function countForgotten({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyO
 }
 
 /** Renders the failures of an apply and the changes that they blocked, followed by the summary line. */
-export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: OutcomeOptions): string {
+export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: ApplyOutcomeRenderOptions): string {
   const { colors, width } = options;
   const { verdict, isSuccess, counts } = outcomeSummary(plan, outcome, options);
   const text = `${verdict} ${counts}`;
@@ -58,7 +58,7 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: Outcom
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
 }
 
-interface OutcomeSummary {
+interface ApplyOutcomeSummary {
   /** The opening sentence, such as `Apply complete!` or `Apply incomplete: 1 failed, 2 not applied.` */
   readonly verdict: string;
   readonly isSuccess: boolean;
@@ -70,8 +70,8 @@ interface OutcomeSummary {
 export function outcomeSummary(
   plan: Plan,
   outcome: ApplyOutcome,
-  { results, format }: Pick<OutcomeOptions, "results" | "format">,
-): OutcomeSummary {
+  { results, format }: Pick<ApplyOutcomeRenderOptions, "results" | "format">,
+): ApplyOutcomeSummary {
   const { failed, notDone, diagnostics, imported = 0 } = outcome;
   const verb = { normal: "Apply", destroy: "Destroy", "refresh-only": "Refresh" }[plan.mode];
   const done =

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from "vitest";
-import type { Action, Decision, Reason } from "../../revision/decision.ts";
+import type { Decision, InstancePlanAction, Reason } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";
 import { boolValue } from "../../values/value.ts";
 import { describeChange, formatNameList } from "./change-description.ts";
@@ -7,11 +7,11 @@ import { change } from "./testing/plan-builders.ts";
 
 const names = { name: String, becomes: (address: string) => (address === "made" ? "created" : "updated") };
 
-function step(action: Action, ...reasons: Reason[]): string {
+function step(action: InstancePlanAction, ...reasons: Reason[]): string {
   return describeChange(change({ decision: { action, reasons } }), names);
 }
 
-function handler(action: Action, ...reasons: Reason[]): string {
+function handler(action: InstancePlanAction, ...reasons: Reason[]): string {
   return describeChange(change({ kind: "service_action", decision: { action, reasons } }), names);
 }
 
@@ -92,7 +92,7 @@ describe("X8: describeChange", () => {
     expect(actual).toBe(expected);
   });
 
-  it.each<[string, Action, boolean | undefined, boolean]>([
+  it.each<[string, InstancePlanAction, boolean | undefined, boolean]>([
     ['will be skipped because its "when" condition is false', "create", undefined, true],
     ['will be treated as removed because its "when" condition is false', "update", false, true],
     ['will no longer be skipped because its "when" condition is true', "update", true, false],
@@ -126,7 +126,7 @@ describe("X8: describeChange", () => {
   });
 
   it("does not mention a kept object if the instance has no object on the host", () => {
-    const described = (action: Action) =>
+    const described = (action: InstancePlanAction) =>
       describeChange(
         change({ decision: { action, keeps: "no_object", reasons: [{ kind: "requested" }] } }),
         names,

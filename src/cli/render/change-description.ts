@@ -1,6 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 import type { PlannedChange } from "../../engine/index.ts";
-import type { KeepReason, Reason } from "../../revision/decision.ts";
+import type { KeepOnHostReason, Reason } from "../../revision/decision.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
@@ -8,13 +8,13 @@ import { getPath } from "../../values/walk.ts";
 /**
  * Lookup functions for the other resources that a plan explanation mentions, as in "because config will be updated".
  */
-export interface ReasonNames {
+export interface ChangeReasonLookups {
   readonly name: (address: string) => string;
   /** Returns the planned action for an address as a past participle, such as `updated`, `replaced` or `created`. */
   readonly becomes: (address: string) => string;
 }
 
-interface ReasonContext extends ReasonNames {
+interface ChangeReasonContext extends ChangeReasonLookups {
   /** Whether the instance is imported in this run. */
   readonly isImport?: boolean;
 }
@@ -23,7 +23,7 @@ interface ReasonContext extends ReasonNames {
 const maxListedNames = 3;
 
 /** Returns the phrase that follows an instance's address, such as `will be created`. */
-export function describeChange(change: PlannedChange, names: ReasonNames): string {
+export function describeChange(change: PlannedChange, names: ChangeReasonLookups): string {
   const { action, reasons } = change.decision;
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
@@ -53,7 +53,7 @@ export const whenFalseReason = 'its "when" condition is false';
  */
 function describeSkipping(
   { before, after, decision, role }: PlannedChange,
-  names: ReasonNames,
+  names: ChangeReasonLookups,
 ): string | undefined {
   if (decision.action !== "create" && decision.action !== "update") return undefined;
   const [was, is] = [isSkipped(before), isSkipped(after)];
@@ -91,7 +91,7 @@ function describeCreation({ decision }: PlannedChange): string {
 }
 
 /** The explanations of why an object is left on its host, which the plan shows in parentheses. */
-export const keepReasonTexts: Record<Exclude<KeepReason, "no_object">, string> = {
+export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, string> = {
   on_remove: 'on_remove = "keep"',
   default: 'set on_remove = "delete" to remove it',
   there_before: "Conn3x did not create it",
@@ -118,7 +118,7 @@ function describeRemoval({ decision }: PlannedChange): string {
  * Describes the planned change to a handler. The handler will run if its resource is created or replaced (rule C9), or
  * if `decision.runs` is set.
  */
-function describeHandler({ decision }: PlannedChange, names: ReasonNames): string {
+function describeHandler({ decision }: PlannedChange, names: ChangeReasonLookups): string {
   const { action, reasons, runs } = decision;
   if (runs) return "will run because a step that notified it was removed";
   switch (action) {
@@ -137,7 +137,7 @@ function describeHandler({ decision }: PlannedChange, names: ReasonNames): strin
 
 const isFirstRun = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "create");
 
-function withReasons(outcome: string, reasons: readonly Reason[], names: ReasonContext): string {
+function withReasons(outcome: string, reasons: readonly Reason[], names: ChangeReasonContext): string {
   const describeTriggers = (dependencies: readonly string[]): string =>
     dependencies.length === 0 ? "its triggers changed" : dependencyClause(dependencies, names);
   const clauses = new Set(
@@ -195,7 +195,7 @@ export function describeReason(
   }
 }
 
-function dependencyClause(addresses: readonly string[], { name, becomes }: ReasonNames): string {
+function dependencyClause(addresses: readonly string[], { name, becomes }: ChangeReasonLookups): string {
   const outcomes = new Map<string, Set<string>>();
   for (const address of addresses) {
     const outcome = becomes(address);

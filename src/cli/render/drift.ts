@@ -10,9 +10,13 @@ import type { PropertyChange } from "../../revision/decision.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
-import { type ChangeListing, describeUnchanged, type InstanceDescription } from "./circuits/row-grouping.ts";
+import {
+  describeUnchanged,
+  type InstanceChangeList,
+  type InstanceDescription,
+} from "./circuits/row-grouping.ts";
 import { describeCoverage } from "./circuits/run-scope.ts";
-import { renderSections, type SectionOptions } from "./circuits/sections.ts";
+import { type CircuitSectionOptions, renderSections } from "./circuits/sections.ts";
 import {
   collectHosts,
   describeUnreadHosts,
@@ -52,12 +56,12 @@ function getDriftMode({ before }: PlannedChange): DriftMode {
 }
 
 /** Renders the drifted instances of a `refresh-only` plan, followed by the summary line. */
-export function renderDrift(plan: Plan, options: SectionOptions): string {
+export function renderDrift(plan: Plan, options: CircuitSectionOptions): string {
   const summary = driftSummary(plan, findDriftedInstances(plan.changes), options.colors);
   return `${renderSections(createDriftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
 }
 
-export const createDriftListing = (changes: readonly PlannedChange[]): ChangeListing => ({
+export const createDriftListing = (changes: readonly PlannedChange[]): InstanceChangeList => ({
   changes,
   describe: describeDrift,
   verb: "drifted",

@@ -9,9 +9,9 @@ import { withKey } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { Path } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
-import { describeChange, type ReasonNames } from "./change-description.ts";
+import { type ChangeReasonLookups, describeChange } from "./change-description.ts";
 import { instanceFromAddress } from "./instance-from-address.ts";
-import type { Line } from "./line.ts";
+import type { PlanOutputLine } from "./line.ts";
 import { listReplacementSteps } from "./replace-steps.ts";
 import { renderResourceBlock } from "./resource-block.ts";
 import { differsByHostText } from "./value-diff.ts";
@@ -24,7 +24,7 @@ import {
 } from "./value-lines.ts";
 
 /** An entry of a plan in the `resources` format, which shows the same change on one or more hosts. */
-export interface PlanEntry {
+export interface GroupedPlanEntry {
   /** The changes that the entry covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
   /** The description of the action and its reason. */
@@ -33,7 +33,7 @@ export interface PlanEntry {
   readonly notes: readonly string[];
   /** The steps of a replacement in execution order. The list is empty unless `replaceSteps` is set. */
   readonly steps: readonly string[];
-  readonly block: readonly Line[];
+  readonly block: readonly PlanOutputLine[];
 }
 
 const perInstanceAttributes: ReadonlySet<string> = new Set(["revision", "id", "triggers", "ssh"]);
@@ -41,7 +41,7 @@ const perInstanceAttributes: ReadonlySet<string> = new Set(["revision", "id", "t
 /** The placeholder that replaces the host name in an entry for several hosts. */
 const hostPlaceholder = "HOST";
 
-export interface FoldOptions {
+export interface ChangeGroupingOptions {
   /** Whether each instance gets its own entry. */
   readonly expand: boolean;
   /** Whether to list the individual steps of each replacement. Defaults to false. */
@@ -49,8 +49,8 @@ export interface FoldOptions {
 }
 
 /** The information about the whole plan that is needed to describe one change. */
-interface FoldContext extends FoldOptions {
-  readonly becomes: ReasonNames["becomes"];
+interface ChangeGroupingContext extends ChangeGroupingOptions {
+  readonly becomes: ChangeReasonLookups["becomes"];
   readonly all: ReadonlyMap<string, PlannedChange>;
 }
 
@@ -58,7 +58,10 @@ interface FoldContext extends FoldOptions {
  * Groups changes into plan entries, ordered by their first instance. Unchanged instances are omitted unless they are
  * moved or imported.
  */
-export function foldChanges(changes: readonly PlannedChange[], options: FoldOptions): PlanEntry[] {
+export function foldChanges(
+  changes: readonly PlannedChange[],
+  options: ChangeGroupingOptions,
+): GroupedPlanEntry[] {
   const acting = changes.filter(
     ({ decision, movedFrom, importing }) =>
       decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
@@ -79,7 +82,7 @@ export function foldChanges(changes: readonly PlannedChange[], options: FoldOpti
   return [...groups.values()].map((group) => createEntry(group, context));
 }
 
-function createEntry(changes: readonly PlannedChange[], context: FoldContext): PlanEntry {
+function createEntry(changes: readonly PlannedChange[], context: ChangeGroupingContext): GroupedPlanEntry {
   const [first] = changes;
   const single = changes.length === 1;
   const name = single ? String : createHostRelativeNamer(first!.host!, context);
@@ -104,7 +107,10 @@ const maxListedSideEffects = 40;
  * Returns the heading text and the notes for a plan entry. A move or an import is normally a note, but becomes the
  * heading if nothing else changes.
  */
-function describeEntry(change: PlannedChange, names: ReasonNames): Pick<PlanEntry, "reason" | "notes"> {
+function describeEntry(
+  change: PlannedChange,
+  names: ChangeReasonLookups,
+): Pick<GroupedPlanEntry, "reason" | "notes"> {
   const { decision, movedFrom, importing } = change;
   const origins = [
     ...(movedFrom === undefined ? [] : [`moved from ${names.name(movedFrom)}`]),
@@ -131,12 +137,12 @@ function describeEntry(change: PlannedChange, names: ReasonNames): Pick<PlanEntr
 
 const getEntrySteps = (
   change: PlannedChange,
-  name: ReasonNames["name"],
-  { replaceSteps, all }: FoldContext,
+  name: ChangeReasonLookups["name"],
+  { replaceSteps, all }: ChangeGroupingContext,
 ): readonly string[] => (replaceSteps ? listReplacementSteps(change, name, all) : []);
 
 /** Returns a key that is equal for all changes that can share a plan entry. */
-function foldKey(change: PlannedChange, context: FoldContext): string {
+function foldKey(change: PlannedChange, context: ChangeGroupingContext): string {
   const host = change.host!;
   const name = createHostRelativeNamer(host, context);
   const words = describeEntry(change, { name, becomes: context.becomes });
@@ -201,13 +207,13 @@ export function formatAddressWithoutHost({
 
 /** Creates a function that formats addresses and omits the host for instances on the given host. */
 const createHostRelativeNamer =
-  (host: string, { all }: FoldContext): ReasonNames["name"] =>
+  (host: string, { all }: ChangeGroupingContext): ChangeReasonLookups["name"] =>
   (address) => {
     const instance = all.get(address) ?? instanceFromAddress(address);
     return instance?.host === host ? formatAddressWithoutHost(instance) : address;
   };
 
-function createOutcomeLookup(changes: readonly PlannedChange[]): ReasonNames["becomes"] {
+function createOutcomeLookup(changes: readonly PlannedChange[]): ChangeReasonLookups["becomes"] {
   const actions = new Map(changes.map(({ address, decision }) => [address, decision.action]));
   const words = {
     none: "changed",

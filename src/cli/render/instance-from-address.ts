@@ -1,7 +1,7 @@
 /**
  * @module Derives the circuit, step and host of an instance from its address.
  */
-import { getInstanceSubject, type InstanceSubject } from "../../engine/index.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../../engine/index.ts";
 import { formatAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
 
 /**
@@ -10,7 +10,7 @@ import { formatAddress, type InstanceAddress, parseAddress } from "../../values/
  */
 export function instanceFromAddress(
   address: string,
-): (InstanceSubject & Pick<InstanceAddress, "name" | "key">) | undefined {
+): (InstanceIdentity & Pick<InstanceAddress, "name" | "key">) | undefined {
   const parsed = parseAddress(address);
   if (parsed === undefined) return undefined;
   const { name, key } = parsed;

@@ -6,38 +6,43 @@ import type { Colors } from "picocolors/types";
 import { labelInvisibleCharacters, sanitizeText } from "../../diagnostics/terminal-text.ts";
 
 /** The symbol that shows the action for a line. A space marks an unchanged or context line. */
-export type LineMark = " " | "+" | "-" | "~" | "-/+" | "+/-";
+export type ChangeSymbol = " " | "+" | "-" | "~" | "-/+" | "+/-";
 
-export interface Line {
-  readonly mark: LineMark;
+export interface PlanOutputLine {
+  readonly mark: ChangeSymbol;
   readonly depth: number;
   readonly text: string;
-  readonly note?: Note;
+  readonly note?: LineAnnotation;
 }
 
 /** An annotation that follows the text of a line in a different colour. */
-export interface Note {
+export interface LineAnnotation {
   readonly text: string;
   /** `replacement` if the change forces a replacement, and `unchanged` if the note counts hidden unchanged values. */
   readonly topic?: "replacement" | "unchanged";
 }
 
 /** Creates a plan line. In a changed line, invisible characters are replaced with labels such as `‹U+00A0›`. */
-export function line(depth: number, mark: LineMark, written: string, note?: Note): Line {
+export function line(
+  depth: number,
+  mark: ChangeSymbol,
+  written: string,
+  note?: LineAnnotation,
+): PlanOutputLine {
   const text = mark === " " ? written : labelInvisibleCharacters(written);
   return note === undefined ? { depth, mark, text } : { depth, mark, text, note };
 }
 
 /** Creates a line such as `# (3 unchanged attributes hidden)`. */
-export const hiddenLine = (depth: number, count: number, noun: string): Line =>
+export const hiddenLine = (depth: number, count: number, noun: string): PlanOutputLine =>
   line(depth, " ", "", {
     text: `# (${count} unchanged ${noun}${count === 1 ? "" : "s"} hidden)`,
     topic: "unchanged",
   });
 
-export const isHiddenLine = ({ note }: Line): boolean => note?.topic === "unchanged";
+export const isHiddenLine = ({ note }: PlanOutputLine): boolean => note?.topic === "unchanged";
 
-export function formatLine({ mark, depth, text, note }: Line, colors: Colors): string {
+export function formatLine({ mark, depth, text, note }: PlanOutputLine, colors: Colors): string {
   const padded = `${" ".repeat(depth * 4)}${mark.padStart(3)}`;
   const shown = sanitizeText(text);
   if (shown === "" && note === undefined) return mark === " " ? "" : markColor(mark, colors)(padded);
@@ -48,7 +53,7 @@ export function formatLine({ mark, depth, text, note }: Line, colors: Colors): s
   return `${markColor(mark, colors)(padded)} ${shown}${noted}`;
 }
 
-export function markColor(mark: LineMark, colors: Colors): (text: string) => string {
+export function markColor(mark: ChangeSymbol, colors: Colors): (text: string) => string {
   switch (mark) {
     case "+":
       return colors.green;
@@ -64,9 +69,9 @@ export function markColor(mark: LineMark, colors: Colors): (text: string) => str
   }
 }
 
-const noteColor = ({ topic }: Note, colors: Colors): ((text: string) => string) =>
+const noteColor = ({ topic }: LineAnnotation, colors: Colors): ((text: string) => string) =>
   topic === "replacement" ? colors.magenta : colors.dim;
 
 /** Formats a line as plain text with its mark in the first column, as in a unified diff. */
-export const lineText = ({ mark, depth, text, note }: Line): string =>
+export const lineText = ({ mark, depth, text, note }: PlanOutputLine): string =>
   `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note.text}`}`.trimEnd();

@@ -1,7 +1,7 @@
 import pico from "picocolors";
 import { describe, expect, test } from "vitest";
 import type { Event, EventSubject } from "../../engine/event.ts";
-import { LiveStatus } from "./live-status.ts";
+import { RunStatusRenderer } from "./live-status.ts";
 import { change, plan } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
@@ -24,14 +24,14 @@ const endEvent = (kind: "apply_complete" | "apply_errored", host: string, at: nu
   at,
   elapsed: at,
 });
-const applyingStatus = (...hosts: string[]): LiveStatus => {
-  const model = new LiveStatus();
+const applyingStatus = (...hosts: string[]): RunStatusRenderer => {
+  const model = new RunStatusRenderer();
   model.startApply(plan(hosts.map((host) => change({ host, decision: { action: "create" } }))));
   return model;
 };
 
 /** Returns the status of a run with many hosts and some failures, which produces the longest possible heading. */
-function busyFleet(): LiveStatus {
+function busyFleet(): RunStatusRenderer {
   const hosts = Array.from({ length: 200 }, (_, i) => `h${i}`);
   const model = applyingStatus(...hosts);
   for (const host of hosts) model.event(startEvent(host, 0));
@@ -40,7 +40,7 @@ function busyFleet(): LiveStatus {
   return model;
 }
 
-describe("LiveStatus", () => {
+describe("RunStatusRenderer", () => {
   test.each([80, 40, 10])("keeps every line within a terminal width of %i columns", (width) => {
     const lines = busyFleet().lines(100_000, width, colors);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(width);
@@ -71,12 +71,12 @@ describe("LiveStatus", () => {
   });
 
   test("shows nothing while no operation is running", () => {
-    expect(new LiveStatus().lines(0, 80, colors)).toEqual([]);
+    expect(new RunStatusRenderer().lines(0, 80, colors)).toEqual([]);
     expect(applyingStatus("a").lines(0, 80, colors)).toEqual([]);
   });
 
   test("shows the number of completed reads", () => {
-    const model = new LiveStatus();
+    const model = new RunStatusRenderer();
     for (const host of ["a", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 1000 });
     model.event({ kind: "refresh_complete", subject: subject("a"), at: 1500 });
     expect(model.lines(2000, 80, colors)).toEqual(["Reading the hosts: 1 of 2 done, 1.0s"]);
@@ -85,7 +85,7 @@ describe("LiveStatus", () => {
   });
 
   test("names the hosts that are still being read after three seconds", () => {
-    const model = new LiveStatus();
+    const model = new RunStatusRenderer();
     for (const host of ["a", "b", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 0 });
     for (const host of ["a", "b"]) model.event({ kind: "refresh_complete", subject: subject(host), at: 500 });
     expect(model.lines(2900, 80, colors)).toEqual(["Reading the hosts: 2 of 3 done, 2.9s"]);
@@ -108,7 +108,7 @@ describe("LiveStatus", () => {
   });
 
   test("counts the two halves of a replacement as one step", () => {
-    const model = new LiveStatus();
+    const model = new RunStatusRenderer();
     model.startApply(plan([change({ host: "a", decision: { action: "replace" } })]));
     model.event(startEvent("a", 0, "delete"));
     model.event({ ...endEvent("apply_complete", "a", 10), action: "delete" } as Event);

@@ -15,7 +15,7 @@ const maxRunningLines = 8;
 const detailDelayMs = 3000;
 
 /** Tracks the events of a run and renders its current status. Durations are based on the event timestamps. */
-export class LiveStatus {
+export class RunStatusRenderer {
   #reading = 0;
   #read = 0;
   /** The number of reads in progress on each host. */

@@ -4,7 +4,7 @@ import type { Colors } from "picocolors/types";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
-import type { Action } from "../../revision/decision.ts";
+import type { InstancePlanAction } from "../../revision/decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
@@ -13,8 +13,8 @@ import { describeCoverage, renderRolloutOrder } from "./circuits/run-scope.ts";
 import { renderSections } from "./circuits/sections.ts";
 import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { findDriftedInstances, renderDrift } from "./drift.ts";
-import { foldChanges, formatAddressWithoutHost, type PlanEntry } from "./fold-changes.ts";
-import { formatLine, type LineMark, markColor } from "./line.ts";
+import { foldChanges, formatAddressWithoutHost, type GroupedPlanEntry } from "./fold-changes.ts";
+import { type ChangeSymbol, formatLine, markColor } from "./line.ts";
 import { getActionMark } from "./resource-block.ts";
 import {
   collectHosts,
@@ -32,7 +32,7 @@ export const planFormats = ["circuits", "resources", "markdown", "html"] as cons
 /** The plan formats that produce plain text. */
 type PlanFormat = Exclude<(typeof planFormats)[number], "markdown" | "html">;
 
-export interface PlanOptions {
+export interface PlanRenderOptions {
   readonly colors: Colors;
   readonly width: number;
   /** Selects whether circuits are shown as steps and handlers or as the resources that they compile to. */
@@ -47,7 +47,7 @@ export interface PlanOptions {
 const maxListedHosts = 20;
 
 /** Renders all planned changes, followed by the summary line and the changes to outputs. */
-export function renderPlan(plan: Plan, options: PlanOptions): string {
+export function renderPlan(plan: Plan, options: PlanRenderOptions): string {
   if (plan.mode === "refresh-only") return renderRefreshOnly(plan, options);
   const outputs = renderOutputChanges(plan.outputs, options.colors);
   if (isEmptyPlan(plan))
@@ -71,7 +71,10 @@ export function renderPlan(plan: Plan, options: PlanOptions): string {
  * Renders a row with OpenTofu's `<=` symbol for each data source that is read during the apply. Returns an empty string
  * if there are none.
  */
-export function renderDeferredReads({ deferredReads = [] }: Plan, { colors, expand }: PlanOptions): string {
+export function renderDeferredReads(
+  { deferredReads = [] }: Plan,
+  { colors, expand }: PlanRenderOptions,
+): string {
   const sources = groupBy(deferredReads.toSorted(), (address) =>
     expand ? address : address.replace(lastKey, ""),
   );
@@ -85,7 +88,7 @@ export function renderDeferredReads({ deferredReads = [] }: Plan, { colors, expa
 const lastKey = /\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/;
 
 /** Renders changes as resource blocks in the style of OpenTofu. Returns an empty string if nothing changes. */
-export function renderResources(changes: readonly PlannedChange[], options: PlanOptions): string {
+export function renderResources(changes: readonly PlannedChange[], options: PlanRenderOptions): string {
   const entries = foldChanges(changes, options);
   const shown = entries.map((entry) => `${renderEntry(entry, options)}\n\n`).join("");
   return entries.length === 0 ? "" : `\n${renderLegend(entries, options.colors)}\n${shown}`;
@@ -101,7 +104,7 @@ export const belongsToCircuit = ({ circuit }: PlannedChange): boolean => circuit
 const isNoOp = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
   decision.action === "none" && movedFrom === undefined && importing === undefined;
 
-function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
+function renderRefreshOnly(plan: Plan, options: PlanRenderOptions): string {
   const drift = renderDrift(plan, options);
   const note = (text: string): string => `${wrapToString(text, options.width)}\n`;
   if (findDriftedInstances(plan.changes).length > 0)
@@ -146,9 +149,9 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
 const instanceCount = (count: number): string => `${count} ${count === 1 ? "instance" : "instances"}`;
 
 /** Returns the introduction of the resource blocks, with a legend of the marks that they use. */
-function renderLegend(entries: readonly PlanEntry[], colors: Colors): string {
+function renderLegend(entries: readonly GroupedPlanEntry[], colors: Colors): string {
   const present = new Set(entries.map(({ changes }) => getActionMark(changes[0]!.decision)));
-  const words: readonly [LineMark, string][] = [
+  const words: readonly [ChangeSymbol, string][] = [
     ["+", "create"],
     ["~", "update in place"],
     ["-/+", "delete and then create replacement"],
@@ -163,7 +166,7 @@ function renderLegend(entries: readonly PlanEntry[], colors: Colors): string {
     : `Conn3x will perform the following actions, indicated with these symbols:\n${marks.join("")}`;
 }
 
-function renderEntry(entry: PlanEntry, { colors, width }: PlanOptions): string {
+function renderEntry(entry: GroupedPlanEntry, { colors, width }: PlanRenderOptions): string {
   const { changes, reason, notes, steps, block } = entry;
   const [first] = changes;
   const subject = changes.length === 1 ? first!.address : groupName(changes);
@@ -210,7 +213,7 @@ function hostLines(changes: readonly PlannedChange[], width: number): string[] {
 /** Returns the summary of `-format=resources`: `Plan: 0 to create, 1 to update, ... 1 of 20 hosts will change.` */
 function renderResourceSummary(plan: Plan, colors: Colors): string {
   const { changes } = plan;
-  const count = (action: Action): number =>
+  const count = (action: InstancePlanAction): number =>
     changes.filter(({ decision }) => decision.action === action).length;
   const changing = collectHosts(changes.filter(changesHost)).size;
   const all = collectHosts(changes).size;

@@ -3,7 +3,7 @@
 import type { Colors } from "picocolors/types";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
-import type { Effect } from "../../engine/json/index.ts";
+import type { ChangeEffect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
 
@@ -15,7 +15,7 @@ export interface ProgressOptions {
    * The planned effect of each change, keyed by address. If it is omitted, progress lines use the generic resource
    * actions.
    */
-  readonly effects?: ReadonlyMap<string, Effect>;
+  readonly effects?: ReadonlyMap<string, ChangeEffect>;
   /**
    * The plan's output format. Progress lines show resource addresses for `resources`, and step names for `circuits`
    * (the default).
@@ -99,7 +99,7 @@ function skipReason(because: string, options: ProgressOptions): string {
   return cause === undefined ? because : nameInPlan(cause, options) + because.slice(cause.address.length);
 }
 
-type Effects = ProgressOptions["effects"];
+type ChangeEffectLookup = ProgressOptions["effects"];
 
 /**
  * Returns more specific progress labels, such as "Ran" or "Adopted", for steps where "Created" or "Updated" would be
@@ -107,7 +107,7 @@ type Effects = ProgressOptions["effects"];
  */
 function getEffectLabels(
   event: Extract<Event, { kind: "apply_start" | "apply_complete" }>,
-  effects: Effects,
+  effects: ChangeEffectLookup,
 ) {
   if (isAction(event.subject) || event.action === "delete") return undefined;
   switch (effects?.get(event.subject.address)) {
@@ -125,7 +125,7 @@ function getEffectLabels(
   }
 }
 
-function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: Effects): string {
+function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: ChangeEffectLookup): string {
   const words = getEffectLabels(event, effects);
   if (words !== undefined) return words.beginning;
   if (isHandlerRun(event)) return "Running...";
@@ -133,7 +133,10 @@ function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: 
   return event.kept === undefined ? startLabels[event.action] : forgetLabels[`${event.kept}`];
 }
 
-function describeCompletion(event: Extract<Event, { kind: "apply_complete" }>, effects: Effects): string {
+function describeCompletion(
+  event: Extract<Event, { kind: "apply_complete" }>,
+  effects: ChangeEffectLookup,
+): string {
   const { subject, action, kept = false, unchanged = false } = event;
   if (kept) return "Removed from state (kept on the host)";
   if (unchanged) return "Finished without changes";

@@ -11,7 +11,11 @@ import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
 import type { ChangeResult } from "./circuits/apply-results.ts";
 import { stateAppearances } from "./circuits/display-states.ts";
-import { type ChangeListing, createPlanListing, type InstanceDescription } from "./circuits/row-grouping.ts";
+import {
+  createPlanListing,
+  type InstanceChangeList,
+  type InstanceDescription,
+} from "./circuits/row-grouping.ts";
 import { renderRolloutOrder } from "./circuits/run-scope.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
@@ -30,7 +34,7 @@ export interface RunReport {
   readonly title: string;
   /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
-  readonly listing: ChangeListing;
+  readonly listing: InstanceChangeList;
   /** Sections of preformatted text, worded as on a terminal. */
   readonly appendices: readonly ReportAppendix[];
 }
@@ -101,7 +105,7 @@ function resultListing(
   { changes }: Plan,
   outcome: ApplyOutcome,
   results: readonly ChangeResult[],
-): ChangeListing {
+): InstanceChangeList {
   const planned = createPlanListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
   const reasons = new Map(outcome.failed.map(({ address, reason }) => [address, `failed: ${reason}`]));

@@ -2,26 +2,34 @@
  * @module Renders a planned change as a `resource` block with its attribute diffs, in the style of an OpenTofu plan.
  */
 import type { PlannedChange } from "../../engine/index.ts";
-import type { Action, Decision } from "../../revision/decision.ts";
+import type { Decision, InstancePlanAction } from "../../revision/decision.ts";
 import type { Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
-import { hiddenLine, type Line, type LineMark, line } from "./line.ts";
+import { type ChangeSymbol, hiddenLine, line, type PlanOutputLine } from "./line.ts";
 import { type DiffStyle, diffLines, entryDiffLines, valuesDiffer } from "./value-diff.ts";
 import { createLabelFormatter, getEntries, type ValueFormatter, valueLines } from "./value-lines.ts";
 
 /** The attributes that are shown even if they are unchanged, because they identify the object. */
 const identifyingAttributes: ReadonlySet<string> = new Set(["path", "name"]);
 
-export const getActionMark = ({ action, createFirst }: Pick<Decision, "action" | "createFirst">): LineMark =>
-  createFirst === true ? "+/-" : marks[action];
+export const getActionMark = ({
+  action,
+  createFirst,
+}: Pick<Decision, "action" | "createFirst">): ChangeSymbol => (createFirst === true ? "+/-" : marks[action]);
 
-const marks: Record<Action, LineMark> = { none: " ", create: "+", update: "~", replace: "-/+", delete: "-" };
+const marks: Record<InstancePlanAction, ChangeSymbol> = {
+  none: " ",
+  create: "+",
+  update: "~",
+  replace: "-/+",
+  delete: "-",
+};
 
 /**
  * Returns the lines of the block for a change, from `~ resource "conn3x_file" "web__config" {` to the closing brace.
  */
-export function renderResourceBlock(change: PlannedChange, formatter: ValueFormatter): Line[] {
+export function renderResourceBlock(change: PlannedChange, formatter: ValueFormatter): PlanOutputLine[] {
   const { decision, before, after } = change;
   const style: DiffStyle = {
     ...formatter,
@@ -47,7 +55,7 @@ export function renderResourceBlock(change: PlannedChange, formatter: ValueForma
  * Returns a line for every non-null attribute of an object that is created, imported or deleted. The `ssh` block is
  * omitted because it only describes the connection and is the same for all steps of a circuit.
  */
-function renderWholeObject({ before, after, decision }: PlannedChange, style: DiffStyle): Line[] {
+function renderWholeObject({ before, after, decision }: PlannedChange, style: DiffStyle): PlanOutputLine[] {
   const [object, mark] =
     decision.action === "none"
       ? ([after, " "] as const)
@@ -63,7 +71,7 @@ export function objectLines(
   mark: "+" | "-" | " ",
   formatter: ValueFormatter,
   shown: (name: string) => boolean = () => true,
-): Line[] {
+): PlanOutputLine[] {
   const set = [...getEntries(object)]
     .filter(([name, value]) => !isNull(value) && shown(name))
     .sort(compareByName);
@@ -74,7 +82,7 @@ export function objectLines(
     formatter,
   );
   const after = mark === "-" ? " -> null" : "";
-  const renderAttribute = (name: string, value: Value, before: string): Line[] =>
+  const renderAttribute = (name: string, value: Value, before: string): PlanOutputLine[] =>
     valueLines(value, { path: [{ attribute: name }], depth: 1, mark, before, after }, formatter);
   return [
     ...attributes.flatMap(([name, value]) => renderAttribute(name, value, label(name))),
@@ -84,7 +92,7 @@ export function objectLines(
   ];
 }
 
-function changedLines(before: Value, after: Value, style: DiffStyle): Line[] {
+function changedLines(before: Value, after: Value, style: DiffStyle): PlanOutputLine[] {
   const [old, now] = [getEntries(before), getEntries(after)];
   const all = [...new Set([...old.keys(), ...now.keys()])].sort();
   const present = all.filter((name) => !isUnset(old.get(name)) || !isUnset(now.get(name)));
@@ -108,7 +116,7 @@ function attributeLines(
   name: string,
   label: string,
   style: DiffStyle,
-): Line[] {
+): PlanOutputLine[] {
   const path: Path = [{ attribute: name }];
   if (valuesDiffer(old, now)) return diffLines(old, now, { path, depth: 1, label, end: "" }, style);
   return valueLines(now!, { path, depth: 1, mark: " ", before: label, after: "" }, style);
@@ -119,7 +127,7 @@ function blockDiffs(
   now: ReadonlyMap<string, Value>,
   blocks: readonly string[],
   style: DiffStyle,
-): Line[] {
+): PlanOutputLine[] {
   const changed = blocks.filter((name) => valuesDiffer(old.get(name), now.get(name)));
   const hidden = blocks.length - changed.length;
   const lines = changed.flatMap((name) => [
@@ -131,7 +139,12 @@ function blockDiffs(
     : [...lines, ...(lines.length === 0 ? [] : [line(1, " ", "")]), hiddenLine(1, hidden, "block")];
 }
 
-function blockDiff(old: Value | undefined, now: Value | undefined, name: string, style: DiffStyle): Line[] {
+function blockDiff(
+  old: Value | undefined,
+  now: Value | undefined,
+  name: string,
+  style: DiffStyle,
+): PlanOutputLine[] {
   const path: Path = [{ attribute: name }];
   if (isUnset(old) || isUnset(now))
     return diffLines(old, now, { path, depth: 1, label: `${name} `, end: "" }, style);

@@ -1,6 +1,6 @@
 /** @module Renders the difference between two strings as a unified diff. */
 import { structuredPatch } from "diff";
-import { type Line, type LineMark, line } from "./line.ts";
+import { type ChangeSymbol, line, type PlanOutputLine } from "./line.ts";
 
 /** The number of unchanged lines that are shown around each change. */
 const contextLines = 3;
@@ -11,7 +11,7 @@ const maxEditedLines = 4000;
  * Returns the unified diff from `before` to `after`, or undefined if too many lines differ. The hunk header
  * (`@@ -12,7 +12,8 @@`) is omitted if a single hunk covers the whole text.
  */
-export function textDiff(before: string, after: string, depth: number): Line[] | undefined {
+export function textDiff(before: string, after: string, depth: number): PlanOutputLine[] | undefined {
   const patch = structuredPatch("", "", before, after, "", "", {
     context: contextLines,
     maxEditLength: maxEditedLines,
@@ -42,7 +42,7 @@ function revealTrailingWhitespace(marked: string): string {
   );
 }
 
-const parseLineMark = (text: string): LineMark =>
+const parseLineMark = (text: string): ChangeSymbol =>
   text.startsWith("+") || text.startsWith("-") ? (text[0] as "+" | "-") : " ";
 
 function lineCount(text: string): number {

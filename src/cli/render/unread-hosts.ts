@@ -11,14 +11,14 @@ import { isNull } from "../../values/value.ts";
 import { formatNameList } from "./change-description.ts";
 
 /** The sorted names of the hosts that were not completely read. */
-export interface UnreadHosts {
+export interface UnrefreshedHosts {
   /** The hosts on which no managed object was read. */
   readonly fullyUnread: readonly string[];
   /** The hosts on which only some managed objects were read. */
   readonly partlyUnread: readonly string[];
 }
 
-export function findUnreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
+export function findUnreadHosts(changes: readonly PlannedChange[]): UnrefreshedHosts {
   const read = collectHosts(changes.filter(isRead));
   const unread = [...collectHosts(changes.filter((change) => change.unread))].sort(compareText);
   return {
@@ -95,7 +95,7 @@ function isObservableType(type: string): boolean {
 
 /** Returns a sentence such as ` 1 of 2 hosts was not read: web2.`, or an empty string if all hosts were read. */
 export function describeUnreadHosts(
-  { fullyUnread: wholly, partlyUnread: inPart }: UnreadHosts,
+  { fullyUnread: wholly, partlyUnread: inPart }: UnrefreshedHosts,
   all: number,
 ): string {
   return (

@@ -7,7 +7,7 @@ import { valuesEqual } from "../../values/equal.ts";
 import { isWithinPath, type Path, pathEquals } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { hiddenLine, type Line, type LineMark, line, type Note } from "./line.ts";
+import { type ChangeSymbol, hiddenLine, type LineAnnotation, line, type PlanOutputLine } from "./line.ts";
 import { textDiff } from "./text-diff.ts";
 import {
   createLabelFormatter,
@@ -19,7 +19,7 @@ import {
   sensitiveText,
   toPathStep,
   type ValueFormatter,
-  type ValueFrame,
+  type ValueLineLayout,
   valueLines,
 } from "./value-lines.ts";
 
@@ -55,7 +55,7 @@ export function diffLines(
   after: Value | undefined,
   position: DiffPosition,
   style: DiffStyle,
-): Line[] {
+): PlanOutputLine[] {
   if (!valuesDiffer(before, after)) return [];
   if (before === undefined || isNull(before))
     return valueLines(after!, createFrame(position, "+", "", style), style);
@@ -95,7 +95,7 @@ export function entryDiffLines(
   path: Path,
   depth: number,
   style: DiffStyle,
-): Line[] {
+): PlanOutputLine[] {
   const [old, now] = [getEntries(before), getEntries(after)];
   const all = [...new Set([...old.keys(), ...now.keys()])].sort();
   const names = all.filter((name) => isMap(after) || isSet(old.get(name)) || isSet(now.get(name)));
@@ -113,7 +113,7 @@ export function entryDiffLines(
 
 const isSet = (value: Value | undefined): boolean => value !== undefined && !isNull(value);
 
-function renderChangeToUnknown(before: Value, position: DiffPosition, style: DiffStyle): Line[] {
+function renderChangeToUnknown(before: Value, position: DiffPosition, style: DiffStyle): PlanOutputLine[] {
   const short = style.leaf(before, position.path);
   if (short !== undefined) return [changeLine(`${short} -> ${knownAfterApply}`, position, style)];
   const [first, ...rest] = valueLines(
@@ -130,9 +130,9 @@ function listLines(
   after: readonly Value[],
   position: DiffPosition,
   style: DiffStyle,
-): Line[] {
+): PlanOutputLine[] {
   const depth = position.depth + 1;
-  const lines: Line[] = [];
+  const lines: PlanOutputLine[] = [];
   let unchanged = 0;
   for (let index = 0; index < Math.max(before.length, after.length); index++) {
     const element = { path: [...position.path, { index }], depth, label: "", end: "," };
@@ -150,7 +150,12 @@ function listLines(
 }
 
 /** Returns the diff lines for two scalars, or for two values whose types cannot be compared element by element. */
-function changedLeaf(before: Value, after: Value, position: DiffPosition, style: DiffStyle): Line[] {
+function changedLeaf(
+  before: Value,
+  after: Value,
+  position: DiffPosition,
+  style: DiffStyle,
+): PlanOutputLine[] {
   const [old, now] = [style.leaf(before, position.path), style.leaf(after, position.path)];
   if (old === differsByHostText && now === differsByHostText)
     return [changeLine(differsByHostText, position, style)];
@@ -165,7 +170,7 @@ function changedLeaf(before: Value, after: Value, position: DiffPosition, style:
   ];
 }
 
-function textHunks(before: string, after: string, depth: number): Line[] | undefined {
+function textHunks(before: string, after: string, depth: number): PlanOutputLine[] | undefined {
   if (!isMultiLine(before) && !isMultiLine(after)) return undefined;
   return isBinary(before) || isBinary(after) ? undefined : textDiff(before, after, depth);
 }
@@ -173,16 +178,16 @@ function textHunks(before: string, after: string, depth: number): Line[] | undef
 const wrapInBrackets = (
   open: string,
   close: string,
-  inner: readonly Line[],
+  inner: readonly PlanOutputLine[],
   position: DiffPosition,
   style: DiffStyle,
-): Line[] => [
+): PlanOutputLine[] => [
   line(position.depth, "~", `${position.label}${open}`, createChangeNote(position.path, style)),
   ...inner,
   line(position.depth, " ", `${close}${position.end}`),
 ];
 
-const changeLine = (text: string, position: DiffPosition, style: DiffStyle): Line =>
+const changeLine = (text: string, position: DiffPosition, style: DiffStyle): PlanOutputLine =>
   line(
     position.depth,
     "~",
@@ -192,10 +197,10 @@ const changeLine = (text: string, position: DiffPosition, style: DiffStyle): Lin
 
 const createFrame = (
   { path, depth, label, end }: DiffPosition,
-  mark: LineMark,
+  mark: ChangeSymbol,
   after: string,
   style: DiffStyle,
-): ValueFrame => ({
+): ValueLineLayout => ({
   path,
   depth,
   mark,
@@ -204,7 +209,7 @@ const createFrame = (
   note: createChangeNote(path, style),
 });
 
-function createChangeNote(path: Path, { requiresReplace, drifted }: DiffStyle): Note | undefined {
+function createChangeNote(path: Path, { requiresReplace, drifted }: DiffStyle): LineAnnotation | undefined {
   const forcesReplacement = requiresReplace.some((position) => pathEquals(position, path));
   const notes = forcesReplacement ? ["forces replacement"] : [];
   if (path.length === 1 && drifted.some((position) => isWithinPath(position, path)))

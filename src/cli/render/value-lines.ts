@@ -6,7 +6,7 @@ import type { Path, PathStep } from "../../values/path.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { isMarked, isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { type Line, type LineMark, line, type Note } from "./line.ts";
+import { type ChangeSymbol, type LineAnnotation, line, type PlanOutputLine } from "./line.ts";
 
 export const knownAfterApply = "(known after apply)";
 export const sensitiveText = "(sensitive value)";
@@ -25,13 +25,13 @@ export interface ValueFormatter {
  * The position and mark of a rendered value, with the text before its first line (`name = `) and after its last line
  * (` -> null` or `,`).
  */
-export interface ValueFrame {
+export interface ValueLineLayout {
   readonly path: Path;
   readonly depth: number;
-  readonly mark: LineMark;
+  readonly mark: ChangeSymbol;
   readonly before: string;
   readonly after: string;
-  readonly note?: Note | undefined;
+  readonly note?: LineAnnotation | undefined;
 }
 
 export const isHidden = (value: Value): boolean =>
@@ -72,7 +72,11 @@ export const defaultFormatter: ValueFormatter = { leaf: formatSingleLine, key: S
  * Renders a whole value rather than a diff. The change symbol (such as `+` or `-`) and the indentation come from
  * `frame`.
  */
-export function valueLines(value: Value, frame: ValueFrame, formatter: ValueFormatter): Line[] {
+export function valueLines(
+  value: Value,
+  frame: ValueLineLayout,
+  formatter: ValueFormatter,
+): PlanOutputLine[] {
   const { depth, mark, before, after, note, path } = frame;
   const short = formatter.leaf(value, path);
   if (short !== undefined) return [line(depth, mark, `${before}${short}${after}`, note)];
@@ -87,7 +91,7 @@ export function valueLines(value: Value, frame: ValueFrame, formatter: ValueForm
 }
 
 /** Returns the lines of a heredoc body. A missing final newline is reported with the same notice that `diff` uses. */
-function heredocLines(text: string, depth: number): Line[] {
+function heredocLines(text: string, depth: number): PlanOutputLine[] {
   const ended = text.endsWith("\n");
   const lines = (ended ? text.slice(0, -1) : text).split("\n").map((content) => line(depth, " ", content));
   return ended ? lines : [...lines, line(depth, " ", "\\ No newline at end of file")];
@@ -95,9 +99,9 @@ function heredocLines(text: string, depth: number): Line[] {
 
 function elementLines(
   elements: readonly Value[],
-  { path, depth, mark }: ValueFrame,
+  { path, depth, mark }: ValueLineLayout,
   formatter: ValueFormatter,
-): Line[] {
+): PlanOutputLine[] {
   return elements.flatMap((element, index) =>
     valueLines(
       element,
@@ -107,7 +111,11 @@ function elementLines(
   );
 }
 
-function entryLines(value: Value, { path, depth, mark }: ValueFrame, formatter: ValueFormatter): Line[] {
+function entryLines(
+  value: Value,
+  { path, depth, mark }: ValueLineLayout,
+  formatter: ValueFormatter,
+): PlanOutputLine[] {
   const entries = getEntries(value);
   // A null attribute is unset and therefore omitted, but a null value in a map is a real entry.
   const names = [...entries.keys()].filter((name) => isMap(value) || !isNull(entries.get(name)!)).sort();

@@ -9,16 +9,16 @@ import { isNull, isUnknown, objectValue, type Value } from "../../values/value.t
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { getEntries } from "../render/value-lines.ts";
 
-export interface Difference {
+export interface SnapshotDifference {
   readonly address: string;
   readonly status: "added" | "removed" | "changed";
   /** For a changed instance, the differing settings in the snapshot (`before`) and in the plan (`after`). */
   readonly sides?: { readonly before: Value; readonly after: Value };
 }
 
-export interface Comparison {
+export interface SnapshotComparison {
   readonly file: string;
-  readonly differences: readonly Difference[];
+  readonly differences: readonly SnapshotDifference[];
   readonly unchanged: number;
   /**
    * Whether the plan or the snapshot was limited to a subset of the resources. If so, resources outside that subset are
@@ -28,9 +28,12 @@ export interface Comparison {
 }
 
 /** Returns the instances that the planned result adds, removes or changes relative to a snapshot. */
-export function compareWithSnapshot(plan: Plan, { file, objects, isPartial }: SnapshotFile): Comparison {
+export function compareWithSnapshot(
+  plan: Plan,
+  { file, objects, isPartial }: SnapshotFile,
+): SnapshotComparison {
   const unmatched = new Map([...objects].filter(([, value]) => exists(value)));
-  const differences: Difference[] = [];
+  const differences: SnapshotDifference[] = [];
   let unchanged = 0;
   for (const { address, movedFrom, type, after } of plan.changes.filter(
     ({ deposed }) => deposed === undefined,
@@ -62,7 +65,7 @@ const bookkeepingAttributes = ["triggers", "when", "managed", "removed_later"];
 /** The computed checksum attributes. A difference in one of them means that the local `source` file has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];
 
-function diffSettings(type: string, before: Value, after: Value): Difference["sides"] {
+function diffSettings(type: string, before: Value, after: Value): SnapshotDifference["sides"] {
   const schema = providerSchema.resources.get(type);
   const [old, now] = [getEntries(before), getEntries(after)];
   const hasSource = typeof now.get("source")?.data === "string";

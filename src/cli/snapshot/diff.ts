@@ -2,7 +2,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
 import { readSnapshot } from "../../engine/json/index.ts";
-import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { compareWithSnapshot } from "./compare.ts";
@@ -14,7 +14,7 @@ import { formatComparison, formatComparisonJson } from "./show-comparison.ts";
  */
 export function prepareDiff(
   file: string,
-  options: Options<FlagSpec<"json"> | ValueSpec<"format">>,
+  options: ParsedOptions<BooleanOptionSpec<"json"> | SingleValueOptionSpec<"format">>,
 ): Diagnostic | ((plan: Plan, terminal: Terminal) => void) {
   const format = options.value("format");
   if (isDocument(format))

@@ -10,14 +10,14 @@ import { toRedactedJson } from "../json/value-json.ts";
 import { formatLine, line } from "../render/line.ts";
 import { entryDiffLines } from "../render/value-diff.ts";
 import { defaultFormatter } from "../render/value-lines.ts";
-import type { Comparison, Difference } from "./compare.ts";
+import type { SnapshotComparison, SnapshotDifference } from "./compare.ts";
 
 const marks = { added: "+", changed: "~", removed: "-" } as const;
 const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
 const maxListedHosts = 10;
 
 /** Formats a comparison as text. Hosts that have identical differences in a step are grouped together. */
-export function formatComparison(comparison: Comparison, colors: Colors): string {
+export function formatComparison(comparison: SnapshotComparison, colors: Colors): string {
   const entries = comparison.differences.map(({ address, status, sides }) => ({
     ...getDisplayName(address),
     mark: marks[status],
@@ -45,7 +45,7 @@ export function formatComparison(comparison: Comparison, colors: Colors): string
   ].join("\n");
 }
 
-export function formatComparisonJson(comparison: Comparison): string {
+export function formatComparisonJson(comparison: SnapshotComparison): string {
   const { file, differences, unchanged, isPartial } = comparison;
   const shown = differences.map(({ sides, ...rest }) => ({
     ...rest,
@@ -56,8 +56,8 @@ export function formatComparisonJson(comparison: Comparison): string {
   });
 }
 
-function formatSummary({ file, differences, unchanged, isPartial }: Comparison): string {
-  const count = (wanted: Difference["status"]) =>
+function formatSummary({ file, differences, unchanged, isPartial }: SnapshotComparison): string {
+  const count = (wanted: SnapshotDifference["status"]) =>
     `${differences.filter(({ status }) => status === wanted).length} ${wanted}`;
   const counts =
     differences.length === 0

@@ -1,5 +1,5 @@
 /** @module Declares the `conn3x state` subcommands, which inspect or modify the state without connecting to hosts. */
-import { type Command, command } from "../command.ts";
+import { type CommandDefinition, command } from "../command.ts";
 import { engine, flag, lockOptions, state, stateEngine } from "../command-line/shared-options.ts";
 import { instanceNameParser } from "./instance-name.ts";
 
@@ -14,7 +14,7 @@ const address = {
   ...instanceNameParser,
 };
 
-export const stateCommands: readonly Command[] = [
+export const stateCommands: readonly CommandDefinition[] = [
   command({
     name: "state list",
     summary: "List the instances in the state",

@@ -6,22 +6,24 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { escapeCiCommands } from "../../diagnostics/terminal-text.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { ExitCode } from "../command.ts";
-import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
 import { reportMarkdown } from "../render/markdown/report-markdown.ts";
 import { diagnosticText, failureReport, plainStyle, type RunReport } from "../render/report.ts";
 import type { Terminal } from "./terminal.ts";
 
-type DocumentOptions = Options<ValueSpec<"format"> | ValueSpec<"out"> | FlagSpec<"json">>;
+type ReportFormatOptions = ParsedOptions<
+  SingleValueOptionSpec<"format"> | SingleValueOptionSpec<"out"> | BooleanOptionSpec<"json">
+>;
 
 /**
  * A function that registers a callback to build the Markdown or HTML report. Each call replaces the previous callback.
  * The callback runs only if the user requested a report.
  */
-export type Publish = (report: () => RunReport) => void;
+export type ReportBuilderSetter = (report: () => RunReport) => void;
 
-interface DocumentContext {
+interface ReportOutputContext {
   readonly terminal: Terminal;
-  readonly options: DocumentOptions;
+  readonly options: ReportFormatOptions;
   /**
    * Whether the run applies changes. If so, the plan, the prompt and the progress are also displayed during the run.
    */
@@ -37,8 +39,8 @@ interface DocumentContext {
  * @returns the exit code of `run`, or 1 if the report cannot be written
  */
 export async function withDocument(
-  { terminal, options, acts = false, saves = false }: DocumentContext,
-  run: (terminal: Terminal, publish: Publish) => Promise<ExitCode>,
+  { terminal, options, acts = false, saves = false }: ReportOutputContext,
+  run: (terminal: Terminal, publish: ReportBuilderSetter) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const format = options.value("format");
   const file = saves ? undefined : options.value("out");
@@ -76,7 +78,10 @@ function reportFailure(terminal: Terminal, problem: Diagnostic): ExitCode {
   return 1;
 }
 
-function checkDocumentOptions(options: DocumentOptions, file: string | undefined): Diagnostic | undefined {
+function checkDocumentOptions(
+  options: ReportFormatOptions,
+  file: string | undefined,
+): Diagnostic | undefined {
   const format = options.value("format");
   if (isDocument(format) && options.flag("json"))
     return errorDiagnostic(

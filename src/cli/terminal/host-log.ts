@@ -5,16 +5,16 @@ import { createProvider, version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { createHostNameLookup, listSecretVariableStrings, type VariableInput } from "../../engine/index.ts";
-import { createSessionPool, type SessionPool, type Tracing } from "../../host/ssh/index.ts";
-import type { Options } from "../command-line/option.ts";
+import { createSessionPool, type HostTracingOptions, type SessionPool } from "../../host/ssh/index.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { hostEventLine, hostEventText } from "../render/host-event.ts";
 import { type LogDirectory, openLogDirectory } from "./log-directory.ts";
 
 /** The logging options for `createSessionPool`. The object is empty if logging is disabled. */
-export interface HostLog {
-  readonly tracing?: Tracing;
+export interface HostLoggingOptions {
+  readonly tracing?: HostTracingOptions;
 }
 
 export interface HostLogContext extends Pick<ConfigurationWithVariables, "configuration" | "variables"> {
@@ -26,7 +26,10 @@ export interface HostLogContext extends Pick<ConfigurationWithVariables, "config
 }
 
 /** Sets up logging according to `-v` and `-log`. Returns an error if the log directory cannot be created. */
-export function openHostLog(options: Options<HostLogOption>, context: HostLogContext): HostLog | Diagnostic {
+export function openHostLog(
+  options: ParsedOptions<HostLogOption>,
+  context: HostLogContext,
+): HostLoggingOptions | Diagnostic {
   const { configuration, variables, err, report, hidesCommands } = context;
   const path = options.value("log");
   const isVerbose = options.flag("v");
@@ -60,7 +63,7 @@ export function openHostLog(options: Options<HostLogOption>, context: HostLogCon
   };
 }
 
-export const isLogProblem = (log: HostLog | Diagnostic): log is Diagnostic => "severity" in log;
+export const isLogProblem = (log: HostLoggingOptions | Diagnostic): log is Diagnostic => "severity" in log;
 
 /**
  * Registers the values of sensitive and ephemeral variables with the session pool, so that they are masked in all logs.

@@ -11,14 +11,14 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * The current activity of a command: reading hosts without changing them, prompting for approval, applying changes, or
  * waiting for an external engine.
  */
-export type Phase = "reading" | "prompting" | "acting" | "waiting";
+export type CommandPhase = "reading" | "prompting" | "acting" | "waiting";
 
-export interface Interrupts {
+export interface InterruptController {
   /** A signal that is aborted by the first interrupt. */
   readonly signal: AbortSignal;
   /** Sets the current phase of the run. The initial phase is `reading`. */
-  enter(phase: Phase): void;
-  phase(): Phase;
+  enter(phase: CommandPhase): void;
+  phase(): CommandPhase;
   /** Removes the signal handlers. */
   close(): void;
 }
@@ -26,7 +26,7 @@ export interface Interrupts {
 /** The time in milliseconds that a run has after the second interrupt to save the state and release its lock. */
 const gracePeriodMs = 5000;
 
-const firstInterruptMessages: Record<Phase, string> = {
+const firstInterruptMessages: Record<CommandPhase, string> = {
   reading: "\nStopping. Nothing was changed.\n",
   prompting: "",
   acting: "\nStopping after the running operations finish. Press Ctrl-C again to abort them.\n",
@@ -36,7 +36,7 @@ const firstInterruptMessages: Record<Phase, string> = {
 const abortOperationsMessage =
   "\nClosing all connections. Operations that have already started on a host, such as a restart, may continue to run there. The next apply checks their results.\n";
 
-const secondInterruptMessages: Record<Phase, string> = {
+const secondInterruptMessages: Record<CommandPhase, string> = {
   reading: "\nClosing all connections.\n",
   prompting: "\nClosing all connections.\n",
   acting: abortOperationsMessage,
@@ -48,9 +48,9 @@ const secondInterruptMessages: Record<Phase, string> = {
  * @param abandon called on the second signal. It must close all connections, so that running operations fail
  *   immediately.
  */
-export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<void>): Interrupts {
+export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<void>): InterruptController {
   const controller = new AbortController();
-  let phase: Phase = "reading";
+  let phase: CommandPhase = "reading";
   let count = 0;
   const print = (text: string): void => terminal.err(wrapToString(text, terminal.width));
   const onSignal = (): void => {

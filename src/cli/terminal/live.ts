@@ -1,12 +1,12 @@
 /** @module Draws the progress of a run at the bottom of the terminal while other output scrolls above it. */
 import type { EventSink, Plan } from "../../engine/index.ts";
-import { LiveStatus } from "../render/live-status.ts";
+import { RunStatusRenderer } from "../render/live-status.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** The time between redraws, in milliseconds. */
 const redrawIntervalMs = 100;
 
-export interface LiveDisplay {
+export interface LiveProgressDisplay {
   /** A terminal that erases the progress lines before each write. Use it for all output while the display is open. */
   readonly terminal: Terminal;
   readonly events: EventSink;
@@ -24,13 +24,13 @@ export interface LiveDisplay {
 const eraseLines = (lines: number): string => (lines === 0 ? "" : `\r\x1b[${lines}A\x1b[J`);
 
 /** Opens the live progress display. It draws nothing if standard output is not a terminal. */
-export function openLiveDisplay(terminal: Terminal): LiveDisplay {
-  const plain: LiveDisplay = { terminal, events: () => {}, setPlan: () => {}, close: () => {} };
+export function openLiveDisplay(terminal: Terminal): LiveProgressDisplay {
+  const plain: LiveProgressDisplay = { terminal, events: () => {}, setPlan: () => {}, close: () => {} };
   return terminal.live ? startDrawing(terminal) : plain;
 }
 
-function startDrawing(terminal: Terminal): LiveDisplay {
-  const model = new LiveStatus();
+function startDrawing(terminal: Terminal): LiveProgressDisplay {
+  const model = new RunStatusRenderer();
   let drawn = 0;
   const clear = (): void => {
     if (drawn > 0) terminal.data(eraseLines(drawn));
@@ -39,7 +39,7 @@ function startDrawing(terminal: Terminal): LiveDisplay {
   const draw = (): void => {
     const lines = model.lines(performance.now(), terminal.width, terminal.colors, terminal.height);
     if (lines.length === 0 && drawn === 0) return;
-    // Erase and redraw in a single write to avoid flicker. `LiveStatus` has already sanitized the lines.
+    // Erase and redraw in a single write to avoid flicker. `RunStatusRenderer` has already sanitized the lines.
     terminal.data(eraseLines(drawn) + lines.map((line) => `${line}\n`).join(""));
     drawn = lines.length;
   };

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 
-export interface Output {
+export interface StandardOutputWriter {
   /** Writes text to standard output. After a write failure, further text is discarded. */
   out(text: string): void;
   /** Writes text to standard error. Write failures are ignored. */
@@ -21,10 +21,10 @@ export interface Output {
   problem(): Diagnostic | undefined;
 }
 
-let shared: Output | undefined;
+let shared: StandardOutputWriter | undefined;
 
 /** Returns the process-wide `Output`, which is shared so that all callers observe the same write failure. */
-export function processOutput(): Output {
+export function processOutput(): StandardOutputWriter {
   shared ??= openOutput(process.stdout, process.stderr);
   return shared;
 }
@@ -35,7 +35,7 @@ export interface OutputStream {
   on(event: "error", listener: (error: NodeJS.ErrnoException) => void): unknown;
 }
 
-export function openOutput(stdout: OutputStream, stderr: OutputStream): Output {
+export function openOutput(stdout: OutputStream, stderr: OutputStream): StandardOutputWriter {
   const controller = new AbortController();
   let problem: Diagnostic | undefined;
   let silent = false;

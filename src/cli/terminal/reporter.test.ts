@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { createReporter, foldWarnings, type ReporterOptions } from "./reporter.ts";
+import { createReporter, type DiagnosticReporterOptions, foldWarnings } from "./reporter.ts";
 
 const unreachableWarning = (host: string) =>
   warningDiagnostic("host-unreachable", "Host is unreachable", `${host} refused.`, { host });
@@ -22,7 +22,7 @@ describe("createReporter", () => {
     const lost = (address: string) =>
       errorDiagnostic("test-problem", "Host lost", "web1 is gone.", { address, host: "web1" });
     const all = [lost("a"), lost("b"), { ...lost("c"), attribute: [{ attribute: "path" }] }];
-    const getReportedAddresses = (options: ReporterOptions): readonly unknown[] => {
+    const getReportedAddresses = (options: DiagnosticReporterOptions): readonly unknown[] => {
       const shown: Diagnostic[] = [];
       createReporter({ report: (diagnostics) => void shown.push(...diagnostics) }, options)(all);
       return shown.map(({ address }) => address);

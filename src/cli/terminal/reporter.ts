@@ -9,9 +9,9 @@ import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Terminal } from "./terminal.ts";
 
-export type Reporter = (diagnostics: readonly Diagnostic[]) => void;
+export type DeduplicatingDiagnosticReporter = (diagnostics: readonly Diagnostic[]) => void;
 
-export interface ReporterOptions {
+export interface DiagnosticReporterOptions {
   /** Whether to show only the summary and subject of each warning (`-compact-warnings`). Defaults to false. */
   readonly compact?: boolean;
   /**
@@ -24,8 +24,8 @@ export interface ReporterOptions {
 /** Creates a function that prints diagnostics and skips any that it has already printed. */
 export function createReporter(
   terminal: Pick<Terminal, "report">,
-  { compact = false, each = false }: ReporterOptions = {},
-): Reporter {
+  { compact = false, each = false }: DiagnosticReporterOptions = {},
+): DeduplicatingDiagnosticReporter {
   const shown = new Set<string>();
   return (diagnostics) => {
     const fresh = diagnostics.filter((diagnostic) => {

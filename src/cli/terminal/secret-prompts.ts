@@ -2,8 +2,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SessionPoolOptions } from "../../host/ssh/index.ts";
-import type { Options } from "../command-line/option.ts";
-import type { InputOption, LoginOption } from "../command-line/shared-options.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
+import type { InteractiveInputOption, LoginOption } from "../command-line/shared-options.ts";
 import { canPromptHidden, promptHidden } from "./hidden-input.ts";
 
 export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "becomePassword">;
@@ -13,8 +13,11 @@ export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "
  * available.
  * @returns the options for `createSessionPool`, or an error if the password is empty or cannot be prompted for
  */
-export async function promptForSecrets(options: Options<LoginOption>): Promise<PromptedSecrets | Diagnostic> {
-  const canPrompt = canPromptHidden() && options.declaring<InputOption>("input")?.flag("input") !== false;
+export async function promptForSecrets(
+  options: ParsedOptions<LoginOption>,
+): Promise<PromptedSecrets | Diagnostic> {
+  const canPrompt =
+    canPromptHidden() && options.declaring<InteractiveInputOption>("input")?.flag("input") !== false;
   const prompt = canPrompt ? { promptForPassphrase: promptHidden } : {};
   if (!options.flag("ask-become-pass")) return prompt;
   const becomePassword = canPrompt ? await promptHidden("Become password: ") : undefined;

@@ -4,7 +4,7 @@
  */
 import type { Event, EventSink } from "../../engine/index.ts";
 
-export type StartEvent = Extract<Event, { kind: "apply_start" }>;
+export type ApplyStartEvent = Extract<Event, { kind: "apply_start" }>;
 
 export interface StillRunningReporter {
   readonly events: EventSink;
@@ -19,7 +19,7 @@ const reportIntervalMs = 10_000;
  * milliseconds.
  */
 export function reportStillRunning(
-  report: (start: StartEvent, elapsed: number) => void,
+  report: (start: ApplyStartEvent, elapsed: number) => void,
 ): StillRunningReporter {
   const timers = new Map<string, NodeJS.Timeout>();
   const end = (address: string): void => {

@@ -9,7 +9,7 @@ import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { createHints } from "../explain/hints.ts";
-import { type Output, processOutput } from "./output.ts";
+import { processOutput, type StandardOutputWriter } from "./output.ts";
 
 /**
  * The input and output of a command.
@@ -17,7 +17,7 @@ import { type Output, processOutput } from "./output.ts";
  * sequences, so text from hosts or untrusted files is safe to print. Both also escape the logging commands of CI
  * runners.
  */
-export interface Terminal extends Output {
+export interface Terminal extends StandardOutputWriter {
   /** Writes text to standard output without escaping. Use it for machine-readable data and cursor movement. */
   data(text: string): void;
   /**

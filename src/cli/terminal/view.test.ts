@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { EventSubject } from "../../engine/event.ts";
 import { embeddedEngine } from "../../engine/index.ts";
-import type { Options } from "../command-line/option.ts";
-import type { SessionOption } from "../command-line/shared-options.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
+import type { RunSessionOption } from "../command-line/shared-options.ts";
 import type { Terminal } from "./terminal.ts";
 import { openView } from "./view.ts";
 
@@ -40,7 +40,7 @@ function open() {
     },
     prompt: async () => undefined,
   };
-  const options: Options<SessionOption> = {
+  const options: ParsedOptions<RunSessionOption> = {
     flag: () => false,
     value: () => undefined,
     list: () => [],

@@ -9,11 +9,11 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { classifyEffect, type Effect } from "../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
-import type { Context } from "../command.ts";
-import type { Options } from "../command-line/option.ts";
-import type { SessionOption } from "../command-line/shared-options.ts";
+import type { CommandContext } from "../command.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
+import type { RunSessionOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
 import { ApplyRecorder } from "../render/circuits/apply-results.ts";
@@ -26,15 +26,15 @@ import {
 } from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
-import type { Publish } from "./document.ts";
+import type { ReportBuilderSetter } from "./document.ts";
 import { openLiveDisplay } from "./live.ts";
-import { createReporter, type Reporter } from "./reporter.ts";
+import { createReporter, type DeduplicatingDiagnosticReporter } from "./reporter.ts";
 import { reportStillRunning } from "./still-running.ts";
 import type { Terminal } from "./terminal.ts";
 
-export interface View {
+export interface RunOutputView {
   readonly events: EventSink;
-  readonly report: Reporter;
+  readonly report: DeduplicatingDiagnosticReporter;
   /** The terminal to use for other output while the view is open. */
   readonly terminal: Terminal;
   planned(plan: Plan): void;
@@ -45,23 +45,26 @@ export interface View {
   close(): void;
 }
 
-type ViewContext = Pick<Context<SessionOption>, "terminal" | "options" | "engine">;
+type RunViewContext = Pick<CommandContext<RunSessionOption>, "terminal" | "options" | "engine">;
 
 /**
  * Opens the JSON view if `-json` is set, and otherwise the text view.
  * @param publish receives the report of the plan, and later the report of the apply
  */
-export function openView(context: ViewContext, publish: Publish = () => {}): View {
+export function openView(context: RunViewContext, publish: ReportBuilderSetter = () => {}): RunOutputView {
   return context.options.flag("json") ? openJsonView(context) : openTextView(context, publish);
 }
 
-function openTextView({ terminal: plain, options }: ViewContext, publish: Publish): View {
+function openTextView(
+  { terminal: plain, options }: RunViewContext,
+  publish: ReportBuilderSetter,
+): RunOutputView {
   const live = openLiveDisplay(plain);
   const { terminal } = live;
   const compact = options.flag("compact-warnings");
   const report = createReporter(terminal, { compact });
   const record = new ApplyRecorder();
-  const effects = new Map<string, Effect>();
+  const effects = new Map<string, ChangeEffect>();
   let progress: ProgressOptions = { ...terminal, effects, format: getPlanFormat(options) };
   const isRepetition = createRepeatedSkipDetector();
   let reading = false;
@@ -132,17 +135,17 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
  * Returns the format for plans and progress. `-show-replace-steps` implies the resources format, because replacement
  * operations belong to resources.
  */
-const getPlanFormat = (options: Options<SessionOption>): "circuits" | "resources" =>
+const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "resources" =>
   options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
     ? "resources"
     : "circuits";
 
-function openJsonView({ terminal, engine }: ViewContext): View {
+function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
   const lines = createUiLines(createUrnResolver(engine.workspace()));
   const still = reportStillRunning(({ subject, action }, elapsed) =>
     terminal.json(lines.progress(subject, action, elapsed)),
   );
-  const write: Reporter = (diagnostics) => {
+  const write: DeduplicatingDiagnosticReporter = (diagnostics) => {
     for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(diagnostic));
   };
   const report = createReporter({ report: write }, { each: true });

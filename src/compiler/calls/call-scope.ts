@@ -3,14 +3,14 @@
  * the input variables and `for_each` are evaluated once for all hosts.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { CallDeclaration, CircuitDeclaration } from "../declare/declaration.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
 import { rewriteExpression } from "../lower/rewrite.ts";
-import { findMembersBefore, generatedHostVariable, type Scope } from "../lower/scope.ts";
+import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "../lower/scope.ts";
 import { resourceName } from "../names.ts";
 import { hostNameVariable } from "./interface.ts";
 
@@ -19,12 +19,12 @@ import { hostNameVariable } from "./interface.ts";
  * `for` expression over the hosts.
  */
 export function createCallScope(
-  call: CallDeclaration,
+  call: ModuleCallDeclaration,
   circuit: CircuitDeclaration,
-  facts: Scope["facts"],
-): Scope {
-  const host = (build: Builder) => build.path(generatedHostVariable);
-  const hostName = (build: Builder) => build.path(hostNameVariable);
+  facts: CircuitNameScope["facts"],
+): CircuitNameScope {
+  const host = (build: SyntaxNodeBuilder) => build.path(generatedHostVariable);
+  const hostName = (build: SyntaxNodeBuilder) => build.path(hostNameVariable);
   return {
     circuit,
     where: `module "${call.name}"`,
@@ -48,9 +48,9 @@ export function createCallScope(
 export function resolveForAllHosts(
   expression: Expression,
   argument: string,
-  call: CallDeclaration,
+  call: ModuleCallDeclaration,
   circuit: CircuitDeclaration,
-  report: Report,
+  report: DiagnosticCallback,
 ): Expression {
   const scope = createCallScope(call, circuit, (build) => build.broken());
   const hasEach = call.forEach !== undefined && argument !== "for_each";
@@ -82,7 +82,7 @@ function checkPerHostReference(
   root: string,
   node: Expression,
   argument: string,
-  { circuit, steps }: Scope,
+  { circuit, steps }: CircuitNameScope,
 ): Diagnostic | undefined {
   const problem = (reference: string, advice: string) =>
     errorDiagnostic(

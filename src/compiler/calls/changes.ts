@@ -4,8 +4,8 @@
  * trigger the handler.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { CallDeclaration, CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
-import type { Builder } from "../lower/build.ts";
+import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
+import type { SyntaxNodeBuilder } from "../lower/build.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";
 import { resourceName } from "../names.ts";
 import { resolveForAllHosts } from "./call-scope.ts";
@@ -15,7 +15,7 @@ import { changesOutput } from "./interface.ts";
  * The expressions that a handler uses to detect changes on one host. `revisions` lists the revision of each step.
  * `applied` is true if any of the steps is enabled, or was enabled before its `when` became false.
  */
-type ChangeExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
+type ModuleTriggerExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 
 /**
  * Builds the expressions that a handler uses to detect changes on one host. They cover every step and module call in
@@ -26,13 +26,13 @@ type ChangeExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 export function buildCircuitChanges(
   host: Expression,
   circuits: readonly CircuitDeclaration[],
-  build: Builder,
-): ChangeExpressions {
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
   const all = circuits.flatMap((circuit) => [
     ...circuit.steps.map((step) => buildStepChanges(host, step, circuit, build)),
     ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
   ]);
-  const flat = (part: keyof ChangeExpressions) =>
+  const flat = (part: keyof ModuleTriggerExpressions) =>
     build.call("flatten", build.tuple(all.map((one) => one[part])));
   return {
     revisions: build.call("compact", flat("revisions")),
@@ -48,19 +48,19 @@ export function buildCircuitChanges(
  */
 export function buildCallChanges(
   host: Expression,
-  call: CallDeclaration,
+  call: ModuleCallDeclaration,
   circuit: CircuitDeclaration,
-  build: Builder,
-): ChangeExpressions {
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
   const module = build.path("module", resourceName(circuit.name, call.name));
-  const of = (instance: Expression, part: keyof ChangeExpressions) =>
+  const of = (instance: Expression, part: keyof ModuleTriggerExpressions) =>
     build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
   if (call.forEach === undefined)
     return { revisions: of(module, "revisions"), applied: of(module, "applied") };
   // Iterate over the `for_each` value, because a reference to the whole module would depend on its outputs for every
   // host. Errors in `for_each` are ignored here, since they are reported when the call itself is compiled.
   const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
-  const each = (part: keyof ChangeExpressions) =>
+  const each = (part: keyof ModuleTriggerExpressions) =>
     build.forTuple({
       keyName: "key",
       valueName: "value",
@@ -82,8 +82,8 @@ function buildStepChanges(
   host: Expression,
   step: StepDeclaration,
   circuit: CircuitDeclaration,
-  build: Builder,
-): ChangeExpressions {
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
   const instances = buildInstancesOnHost(
     { ...step, runOnce: false },
     { circuit, hostName: () => host },

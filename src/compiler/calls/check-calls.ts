@@ -3,7 +3,7 @@
  * inside a circuit, and every other module outside one.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -32,7 +32,10 @@ export const circuitCallArguments: readonly string[] = [
  * Checks whether a module can be called from a circuit, and reports an error if it cannot. Remote modules and modules
  * that could not be fully parsed are accepted.
  */
-export function checkCallable({ name, source, configuration, range }: ModuleCall, report: Report): boolean {
+export function checkCallable(
+  { name, source, configuration, range }: ModuleCall,
+  report: DiagnosticCallback,
+): boolean {
   if (configuration === undefined || !isFullyParsed(configuration)) return true;
   const fail = (code: string, summary: string, detail: string, at: SourceRange): boolean => {
     report(errorDiagnostic(code, summary, detail, { range: at }));
@@ -93,7 +96,7 @@ const isFullyParsed = ({ incomplete, gaps, skipped }: Configuration): boolean =>
 export function selectCalledCircuit(
   { name, configuration, range }: ModuleCall,
   choice: Attribute | undefined,
-  report: Report,
+  report: DiagnosticCallback,
 ): string | undefined {
   const chosen = choice && readLiteralString(choice, report);
   if (choice !== undefined && literalString(choice.expression) === undefined) return undefined;
@@ -122,7 +125,7 @@ export function selectCalledCircuit(
  * Checks the `module` blocks outside circuits. Reports a module that needs a calling circuit to supply its hosts, and a
  * name that could clash with a module inside a circuit.
  */
-export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report): void {
+export function checkTopLevelCalls(calls: readonly ModuleCall[], report: DiagnosticCallback): void {
   const members = new Map(calls.flatMap((call) => (call.member ? [[call.member.name, call] as const] : [])));
   for (const { name, source, configuration, member, range } of calls) {
     if (member !== undefined) continue;
@@ -164,7 +167,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
  */
 export function warnAboutUncalledCircuits(
   root: Pick<Configuration, "circuits" | "modules">,
-  report: Report,
+  report: DiagnosticCallback,
 ): void {
   const childModules = [...root.modules.values()].flatMap(({ configuration }) =>
     configuration === undefined ? [] : collectConfigurations(configuration),

@@ -2,12 +2,12 @@
  * @module Reads a `module` block in a circuit.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "../declare/allowances.ts";
-import type { CallDeclaration } from "../declare/declaration.ts";
+import type { ModuleCallDeclaration } from "../declare/declaration.ts";
 import { fleetAttributes } from "../declare/fleet.ts";
 import { readNameLabel } from "../declare/labels.ts";
 import { declareModule } from "../declare/module.ts";
@@ -51,8 +51,8 @@ const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
 export function declareCall(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
-  report: Report,
-): CallDeclaration | undefined {
+  report: DiagnosticCallback,
+): ModuleCallDeclaration | undefined {
   const name = readNameLabel(block, "module", report);
   if (name === undefined) return undefined;
   const call = readPlainCall(block, known, report);
@@ -84,8 +84,8 @@ export function declareCall(
 function readPlainCall(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
-  report: Report,
-): CallDeclaration["call"] {
+  report: DiagnosticCallback,
+): ModuleCallDeclaration["call"] {
   const unchecked = declareModule(block, known, () => undefined)!;
   // If the module cannot be called from a circuit, skip the input checks to avoid cascading errors.
   if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };

@@ -8,7 +8,7 @@
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
-import type { Builder } from "../lower/build.ts";
+import type { SyntaxNodeBuilder } from "../lower/build.ts";
 import { hostsLocalName, inheritedHostsLocalName } from "../names.ts";
 
 /**
@@ -68,7 +68,7 @@ export const hostNameVariable = "conn3x_name";
  * Builds a reference to the map of all hosts that `run_on` can delegate to. In a module, this includes the caller's
  * hosts that the module itself does not run on.
  */
-export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: Builder): Expression =>
+export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
   build.path("local", isCalled ? inheritedHostsLocalName : hostsLocalName(name));
 
 /**
@@ -78,7 +78,7 @@ export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: Bui
 export function combineWithCallerCondition(
   memberCondition: Expression | undefined,
   hostName: Expression,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): Expression {
   const caller = build.call("tobool", build.index(build.path("var", whenVariable), hostName));
   if (memberCondition === undefined) return caller;

@@ -4,13 +4,13 @@
  */
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { CallDeclaration } from "../declare/declaration.ts";
+import type { ModuleCallDeclaration } from "../declare/declaration.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/login.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import type { LoweringContext } from "../lower/member.ts";
 import { resolveExpression } from "../lower/resolve.ts";
-import { generatedHostVariable, type Scope } from "../lower/scope.ts";
+import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
 import type { ModuleCall } from "../model.ts";
 import { hostsLocalName, resourceName } from "../names.ts";
 import { createCallScope, resolveForAllHosts } from "./call-scope.ts";
@@ -29,7 +29,7 @@ import {
  * @param dependsOn the addresses that every resource in the module depends on
  */
 export function lowerCall(
-  declared: CallDeclaration,
+  declared: ModuleCallDeclaration,
   dependsOn: readonly string[],
   context: LoweringContext,
 ): ModuleCall {
@@ -63,7 +63,7 @@ export function lowerCall(
   };
 }
 
-const buildMapByHost = (collection: Expression, value: Expression, build: Builder): Expression =>
+const buildMapByHost = (collection: Expression, value: Expression, build: SyntaxNodeBuilder): Expression =>
   build.forObject({
     keyName: hostNameVariable,
     valueName: generatedHostVariable,
@@ -73,7 +73,11 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Builde
   });
 
 /** Builds the value of the `conn3x_call` input variable, which passes the hosts and their logins to the module. */
-function buildCallValue(call: CallDeclaration, scope: Scope, context: LoweringContext): Expression {
+function buildCallValue(
+  call: ModuleCallDeclaration,
+  scope: CircuitNameScope,
+  context: LoweringContext,
+): Expression {
   const { circuit } = context;
   const build = buildAt(call.nameRange);
   const notifies = call.notify.length > 0;
@@ -87,9 +91,9 @@ function buildCallValue(call: CallDeclaration, scope: Scope, context: LoweringCo
 }
 
 function buildHostForModule(
-  scope: Scope,
+  scope: CircuitNameScope,
   { circuit, hosts, secrets, report }: LoweringContext,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): Expression {
   const attributes = ["name", "address", "port", "vars", "groups"].map((name) => [
     name,
@@ -107,8 +111,8 @@ function buildHostForModule(
 
 /** Builds the value of the `conn3x_when` input variable, which passes each host's `when` result to the module. */
 function buildWhenValue(
-  call: CallDeclaration,
-  scope: Scope,
+  call: ModuleCallDeclaration,
+  scope: CircuitNameScope,
   { circuit, report }: LoweringContext,
 ): Expression {
   const build = buildAt(call.when?.expression ?? call.nameRange);

@@ -7,17 +7,17 @@ import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
-import type { NamedExpression, Output, Variable } from "../model.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
+import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
 import { inheritedHostsLocalName } from "../names.ts";
 import { buildCircuitChanges } from "./changes.ts";
 import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./interface.ts";
 
 /** The variables, local values and outputs that the compiler adds to a circuit module. */
 export interface ModuleInterface {
-  readonly variables: readonly Variable[];
+  readonly variables: readonly VariableBlock[];
   readonly locals: readonly NamedExpression[];
-  readonly outputs: readonly Output[];
+  readonly outputs: readonly OutputBlock[];
 }
 
 /**
@@ -31,7 +31,7 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
   const range = first.block.header;
   const build = buildAt(range);
   const plain = { sensitive: false, ephemeral: false, range };
-  const variable = (name: string, description: string, defaultValue: Expression): Variable => ({
+  const variable = (name: string, description: string, defaultValue: Expression): VariableBlock => ({
     ...plain,
     name,
     description,
@@ -67,7 +67,7 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
 }
 
 /** Builds the map of the caller's hosts, with null for each login setting that the caller omits. */
-function buildInheritedHosts(build: Builder): Expression {
+function buildInheritedHosts(build: SyntaxNodeBuilder): Expression {
   const unset = build.object({
     ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nullValue()])),
     bastion: build.tuple([]),
@@ -86,7 +86,7 @@ function buildInheritedHosts(build: Builder): Expression {
  * Builds the `conn3x_changes` output, which triggers the caller's handlers. Only the circuit that the caller selected
  * contributes to it, because the other circuits have no instances.
  */
-const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Builder): Expression =>
+const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: SyntaxNodeBuilder): Expression =>
   build.forObject({
     keyName: hostNameVariable,
     valueName: "host",

@@ -1,6 +1,6 @@
 /** @module Detects dependency cycles between circuits. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
@@ -9,7 +9,7 @@ import { getReferencePath } from "../declare/reference-list.ts";
 /** Reports each `depends_on` reference that closes a cycle, and returns the circuits without those references. */
 export function removeCircuitCycles(
   circuits: ReadonlyMap<string, CircuitDeclaration>,
-  report: Report,
+  report: DiagnosticCallback,
 ): ReadonlyMap<string, CircuitDeclaration> {
   const closing = new Set<Expression>();
   const done = new Set<string>();
@@ -48,7 +48,7 @@ const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] =>
   ...[...circuit.steps, ...circuit.calls].flatMap(({ dependsOn }) => dependsOn),
 ];
 
-function reportCycle(names: readonly string[], range: Expression, report: Report): void {
+function reportCycle(names: readonly string[], range: Expression, report: DiagnosticCallback): void {
   const detail =
     names.length === 2
       ? `Circuit "${names[0]}" cannot depend on itself. Remove the reference from depends_on.`

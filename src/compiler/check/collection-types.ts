@@ -3,11 +3,11 @@
  * identify instances.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
-import type { NamedValues } from "../hosts/infer-shape.ts";
+import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { isKnownString } from "../hosts/literal.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 import { describeLiteral } from "./literal-values.ts";
@@ -37,15 +37,15 @@ const setFunctions: readonly string[] = ["setintersection", "setsubtract", "setu
  */
 export function checkCollectionTypes(
   { hosts, steps, calls }: CircuitDeclaration,
-  values: NamedValues,
-  report: Report,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
 ): void {
   if (hosts !== undefined) checkHosts(hosts, values, report);
   for (const { forEach } of [...steps, ...calls])
     if (forEach !== undefined) checkForEach(forEach, values, report);
 }
 
-function checkHosts(hosts: Expression, values: NamedValues, report: Report): void {
+function checkHosts(hosts: Expression, values: VariablesAndLocals, report: DiagnosticCallback): void {
   const collection = inferCollectionType(hosts, values);
   const kind = describeScalar(hosts);
   if (collection !== undefined) {
@@ -63,7 +63,7 @@ function checkHosts(hosts: Expression, values: NamedValues, report: Report): voi
   }
 }
 
-function checkForEach(forEach: Expression, values: NamedValues, report: Report): void {
+function checkForEach(forEach: Expression, values: VariablesAndLocals, report: DiagnosticCallback): void {
   const requirement =
     'The "for_each" argument must be a map or a set of strings. Its keys identify the instances.';
   const fail = (code: string, summary: string, detail: string, range: Expression): void =>
@@ -109,20 +109,23 @@ type CollectionType = "list" | "set";
 /** Infers whether an expression is a list or a set. Returns undefined if it is neither, or if the type is unknown. */
 function inferCollectionType(
   expression: Expression,
-  { variables, locals }: NamedValues,
+  { variables, locals }: VariablesAndLocals,
 ): CollectionType | undefined {
-  const names: InferenceContext = {
+  const names: CollectionInferenceContext = {
     variables,
     ofLocal: memoiseLocalAnalysis(locals, (local) => inferFromExpression(local, names), undefined),
   };
   return inferFromExpression(expression, names);
 }
 
-interface InferenceContext extends Pick<NamedValues, "variables"> {
+interface CollectionInferenceContext extends Pick<VariablesAndLocals, "variables"> {
   ofLocal(name: string): CollectionType | undefined;
 }
 
-function inferFromExpression(expression: Expression, names: InferenceContext): CollectionType | undefined {
+function inferFromExpression(
+  expression: Expression,
+  names: CollectionInferenceContext,
+): CollectionType | undefined {
   switch (expression.kind) {
     case "parentheses":
       return inferFromExpression(expression.inner, names);
@@ -152,7 +155,7 @@ function inferFromExpression(expression: Expression, names: InferenceContext): C
 function inferFromNamedValue(
   root: Expression,
   name: string,
-  names: InferenceContext,
+  names: CollectionInferenceContext,
 ): CollectionType | undefined {
   if (root.kind !== "variable") return undefined;
   if (root.name === "var") {

@@ -7,16 +7,16 @@ import { visitExpression } from "../lower/rewrite.ts";
 import type { NamedExpression, Resource } from "../model.ts";
 
 /** A dependency of a graph node, with the source range that causes it. */
-interface Edge {
+interface DependencyEdge {
   readonly to: string;
   readonly range: SourceRange;
   /** The cause of the dependency: a `depends_on` element, a reference in an expression, or the order of the steps. */
   readonly source: "depends_on" | "expression" | "order";
 }
 
-type Graph = ReadonlyMap<string, readonly Edge[]>;
+type DependencyEdgeMap = ReadonlyMap<string, readonly DependencyEdge[]>;
 
-export interface Cycles {
+export interface DependencyCycles {
   /** One error for each cycle. The error points to a reference in the cycle and lists all of its nodes. */
   readonly diagnostics: readonly Diagnostic[];
   /** The addresses of all nodes that are part of a cycle, such as `conn3x_file.web__a` or `local.x`. */
@@ -24,7 +24,10 @@ export interface Cycles {
 }
 
 /** Finds the dependency cycles between the given resources and local values. */
-export function findCycles(resources: readonly Resource[], locals: Iterable<NamedExpression>): Cycles {
+export function findCycles(
+  resources: readonly Resource[],
+  locals: Iterable<NamedExpression>,
+): DependencyCycles {
   const graph = buildGraph(resources, locals);
   const diagnostics: Diagnostic[] = [];
   const members = new Set<string>();
@@ -32,7 +35,7 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
   for (const root of graph.keys()) {
     if (done.has(root)) continue;
     // The search is iterative because a long chain of local values could overflow the call stack.
-    const trail: StackFrame[] = [];
+    const trail: CycleSearchFrame[] = [];
     const depths = new Map<string, number>();
     const enter = (node: string): void => {
       depths.set(node, trail.length);
@@ -61,9 +64,9 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
 }
 
 /** A frame of the depth-first search: the current graph node and the index of the next dependency to visit. */
-interface StackFrame {
+interface CycleSearchFrame {
   readonly node: string;
-  readonly edges: readonly Edge[];
+  readonly edges: readonly DependencyEdge[];
   next: number;
 }
 
@@ -71,9 +74,9 @@ interface StackFrame {
  * Determines which dependency in a cycle the error message highlights, in order of preference. `depends_on` comes first
  * because it only affects ordering.
  */
-const edgeSourcePriority: readonly Edge["source"][] = ["depends_on", "expression", "order"];
+const edgeSourcePriority: readonly DependencyEdge["source"][] = ["depends_on", "expression", "order"];
 
-function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnostic {
+function cycleError(nodes: readonly string[], edges: readonly DependencyEdge[]): Diagnostic {
   const { range } = edgeSourcePriority.flatMap(
     (source) => edges.find((edge) => edge.source === source) ?? [],
   )[0]!;
@@ -92,11 +95,11 @@ function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnosti
       );
 }
 
-function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpression>): Graph {
+function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpression>): DependencyEdgeMap {
   const parts = new Map<string, readonly Expression[]>();
   for (const resource of resources) parts.set(resource.address, collectResourceExpressions(resource));
   for (const local of locals) parts.set(`local.${local.name}`, [local.expression]);
-  const graph = new Map<string, readonly Edge[]>();
+  const graph = new Map<string, readonly DependencyEdge[]>();
   for (const [node, expressions] of parts) {
     graph.set(
       node,
@@ -106,7 +109,7 @@ function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpres
   for (const { address, dependsOn, dependsOnRanges, range } of resources) {
     const ordered = dependsOn
       .filter((to) => parts.has(to))
-      .map((to): Edge => {
+      .map((to): DependencyEdge => {
         const item = dependsOnRanges?.get(to);
         return { to, range: item ?? range, source: item === undefined ? "order" : "depends_on" };
       });
@@ -115,8 +118,11 @@ function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpres
   return graph;
 }
 
-function findReferenceEdges(expression: Expression, known: ReadonlyMap<string, unknown>): readonly Edge[] {
-  const found: Edge[] = [];
+function findReferenceEdges(
+  expression: Expression,
+  known: ReadonlyMap<string, unknown>,
+): readonly DependencyEdge[] {
+  const found: DependencyEdge[] = [];
   visitExpression(expression, (node, bound) => {
     if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
     const to = `${node.object.name}.${node.name}`;

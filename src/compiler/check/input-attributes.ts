@@ -4,7 +4,7 @@
  * `from` would allow every source address.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -12,13 +12,17 @@ import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
 import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
 import type { Type } from "../../values/type.ts";
 import { literalKey } from "../hosts/literal.ts";
-import type { Variable } from "../model.ts";
+import type { VariableBlock } from "../model.ts";
 
 /**
  * Reports undeclared attributes in a module input. Only object literals in the call are checked, because an object that
  * is defined elsewhere may have extra attributes for other purposes.
  */
-export function checkInputAttributes(input: Expression, variable: Variable, report: Report): void {
+export function checkInputAttributes(
+  input: Expression,
+  variable: VariableBlock,
+  report: DiagnosticCallback,
+): void {
   function check(expression: Expression, type: Type): void {
     if ("element" in type) for (const element of getElements(expression)) check(element, type.element);
     else if (type.kind === "object" && expression.kind === "object")

@@ -1,6 +1,6 @@
 /** @module Reports invalid literal values of settings. Computed values are checked later, during evaluation. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal.ts";
@@ -40,7 +40,7 @@ function checkLiteral(
   expression: Expression | undefined,
   isValid: (text: string) => boolean,
   { code, summary, detail }: Pick<Diagnostic, "code" | "summary" | "detail">,
-  report: Report,
+  report: DiagnosticCallback,
 ): void {
   if (expression === undefined || describeLiteral(expression) === undefined) return;
   const text = literalToString(expression);
@@ -58,7 +58,11 @@ function literalToString(expression: Expression): string | undefined {
 }
 
 /** Reports a literal that is not a boolean. The strings `"true"` and `"false"` are rejected as well. */
-export function checkBoolean(name: string, expression: Expression | undefined, report: Report): void {
+export function checkBoolean(
+  name: string,
+  expression: Expression | undefined,
+  report: DiagnosticCallback,
+): void {
   const kind = expression && describeLiteral(expression);
   if (expression === undefined || kind === undefined || kind === "true or false") return;
   report(
@@ -77,7 +81,7 @@ const isCount = (minimum: number) => (text: string) =>
   text !== "" && Number.isInteger(Number(text)) && Number(text) >= minimum;
 
 /** Reports a literal number of retry attempts that is not a whole number of at least 1. */
-export const checkAttempts = (expression: Expression | undefined, report: Report): void =>
+export const checkAttempts = (expression: Expression | undefined, report: DiagnosticCallback): void =>
   checkLiteral(
     expression,
     isCount(1),
@@ -90,7 +94,7 @@ export const checkAttempts = (expression: Expression | undefined, report: Report
   );
 
 /** Reports a literal that is neither a duration (`"30s"`, `"5m"`, `"1h"`) nor a number of seconds. */
-export const checkDuration = (expression: Expression | undefined, report: Report): void =>
+export const checkDuration = (expression: Expression | undefined, report: DiagnosticCallback): void =>
   checkLiteral(
     expression,
     (text) => /^\d+(?:\.\d+)?(?:ms|s|m|h|)$/.test(text),
@@ -106,7 +110,11 @@ export const checkDuration = (expression: Expression | undefined, report: Report
  * Validates a literal host count, such as a batch size. It must be a percentage, or a whole number of at least
  * `minimum`.
  */
-export const checkHostCount = (expression: Expression | undefined, minimum: number, report: Report): void =>
+export const checkHostCount = (
+  expression: Expression | undefined,
+  minimum: number,
+  report: DiagnosticCallback,
+): void =>
   checkLiteral(
     expression,
     (text) => isCount(minimum)(text) || isPercentage(text),

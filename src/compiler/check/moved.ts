@@ -5,20 +5,20 @@
  * Source: https://opentofu.org/docs/language/modules/develop/refactoring/
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, formatModulePath } from "../../values/address.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
-import type { Address, Moved } from "../model.ts";
+import type { MovedBlock, ResourceOrModuleAddress } from "../model.ts";
 
 /**
  * Reports invalid, duplicate, ambiguous and cyclic moves.
  *
  * @param moved all moves of one configuration, including the moves in its circuits
  */
-export function checkMoved(moved: readonly Moved[], report: Report): void {
-  const byFrom = new Map<string, FormattedMove>();
-  const byTo = new Map<string, FormattedMove>();
+export function checkMoved(moved: readonly MovedBlock[], report: DiagnosticCallback): void {
+  const byFrom = new Map<string, MoveAddressStrings>();
+  const byTo = new Map<string, MoveAddressStrings>();
   for (const block of moved) {
     const formatted = formatMove(block);
     if (
@@ -33,22 +33,26 @@ export function checkMoved(moved: readonly Moved[], report: Report): void {
 }
 
 /** A `moved` block whose addresses are formatted as strings. */
-interface FormattedMove {
+interface MoveAddressStrings {
   readonly from: string;
   readonly to: string;
-  readonly range: Moved["range"];
+  readonly range: MovedBlock["range"];
 }
 
-function formatMove({ from, to, hosts, range }: Moved): FormattedMove {
-  const of = (address: Address, host: string | undefined): string =>
+function formatMove({ from, to, hosts, range }: MovedBlock): MoveAddressStrings {
+  const of = (address: ResourceOrModuleAddress, host: string | undefined): string =>
     host === undefined ? formatMoveAddress(address) : `${formatMoveAddress(address)}["${host}/…"]`;
   return { from: of(from, hosts?.from), to: of(to, hosts?.to), range };
 }
 
-const formatMoveAddress = ({ modules, resource }: Address): string =>
+const formatMoveAddress = ({ modules, resource }: ResourceOrModuleAddress): string =>
   resource === undefined ? formatModulePath({ modules }) : formatAddress({ modules, ...resource });
 
-function checkEndpoints({ from, to }: Moved, formatted: FormattedMove, report: Report): boolean {
+function checkEndpoints(
+  { from, to }: MovedBlock,
+  formatted: MoveAddressStrings,
+  report: DiagnosticCallback,
+): boolean {
   const { range } = formatted;
   const fail = (code: string, summary: string, detail: string): boolean => {
     report(errorDiagnostic(code, summary, detail, { range }));
@@ -78,14 +82,15 @@ function checkEndpoints({ from, to }: Moved, formatted: FormattedMove, report: R
   return true;
 }
 
-const isConn3xResource = ({ resource }: Address): boolean => resource?.type.startsWith("conn3x_") === true;
+const isConn3xResource = ({ resource }: ResourceOrModuleAddress): boolean =>
+  resource?.type.startsWith("conn3x_") === true;
 
 /** Checks that no earlier move has the same source or destination, and reports the conflict otherwise. */
 function checkUnambiguous(
-  { from, to, range }: FormattedMove,
-  sameFrom: FormattedMove | undefined,
-  sameTo: FormattedMove | undefined,
-  report: Report,
+  { from, to, range }: MoveAddressStrings,
+  sameFrom: MoveAddressStrings | undefined,
+  sameTo: MoveAddressStrings | undefined,
+  report: DiagnosticCallback,
 ): boolean {
   if (sameFrom?.to === to) {
     const detail = `The same move is already declared at ${formatFileAndLine(sameFrom.range)}. Remove one of the blocks.`;
@@ -105,7 +110,7 @@ function checkUnambiguous(
  *
  * @param moves the moves keyed by source address. Their destinations must be unique.
  */
-function checkMoveCycles(moves: ReadonlyMap<string, FormattedMove>, report: Report): void {
+function checkMoveCycles(moves: ReadonlyMap<string, MoveAddressStrings>, report: DiagnosticCallback): void {
   const done = new Set<string>();
   for (const { from: start, range } of moves.values()) {
     const names: string[] = [];

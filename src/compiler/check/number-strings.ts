@@ -2,7 +2,7 @@
  * @module Warns about number literals that lose digits when they are converted to a string: `version = 1.10` is "1.1".
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -20,7 +20,7 @@ export function checkNumberStrings(
   expression: Expression,
   type: Type,
   isSecret: boolean,
-  report: Report,
+  report: DiagnosticCallback,
 ): void {
   if ("element" in type) {
     for (const element of getElements(expression))

@@ -11,7 +11,7 @@ import {
   suggestOrListChoices,
   suggestText,
 } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
+import type { AttributeAccess, Expression, VariableExpression } from "../../lang/hcl/tree.ts";
 import { invalidExpressionRoot } from "../../lang/hcl/tree.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isGeneratedName } from "../calls/interface.ts";
@@ -93,7 +93,7 @@ const isRoot = (name: string): boolean =>
   globalRoots.includes(name) || contextualRoots.includes(name) || name.includes("_");
 
 /** Creates the error for an unknown bare name, or for the unknown root of a reference. */
-function unknownRootError({ name, ...range }: Variable): Diagnostic {
+function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
   if (circuitRoots.includes(name)) {
     const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
     return errorDiagnostic("reference-not-allowed", `"${name}" cannot be used outside a circuit`, detail, {
@@ -157,7 +157,10 @@ const valueRoots: readonly string[] = ["var", "local"];
  * Returns the declared resource names keyed by type (`conn3x_file`, `data.aws_ami`), including resources that the
  * embedded engine does not support.
  */
-function groupResourceNames({ resources, unsupportedBlocks }: DeclaredObjects): ReadonlyMap<string, NameSet> {
+function groupResourceNames({
+  resources,
+  unsupportedBlocks,
+}: DeclaredObjects): ReadonlyMap<string, DeclaredNameSet> {
   const names = new Map<string, Set<string>>();
   const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
   for (const resource of resources) add(typeAddress(resource), resource.name);
@@ -175,7 +178,7 @@ function checkReference(
   node: AttributeAccess,
   root: string,
   { variables, locals, modules }: DeclaredObjects,
-  resources: ReadonlyMap<string, NameSet>,
+  resources: ReadonlyMap<string, DeclaredNameSet>,
 ): Diagnostic | undefined {
   if (root === "var") return checkAccessDeclared(node, "variable", variables);
   if (root === "local") return checkAccessDeclared(node, "local value", locals);
@@ -226,20 +229,20 @@ function undeclaredTypeError(node: AttributeAccess, type: string, types: readonl
 }
 
 /** A set of declared names, or a map that is keyed by them. */
-type NameSet = Pick<ReadonlySet<string>, "has" | "keys">;
+type DeclaredNameSet = Pick<ReadonlySet<string>, "has" | "keys">;
 
-const noNames: NameSet = new Set();
+const noNames: DeclaredNameSet = new Set();
 
 const checkAccessDeclared = (
   node: AttributeAccess,
   category: string,
-  names: NameSet,
+  names: DeclaredNameSet,
 ): Diagnostic | undefined => checkNameDeclared(node.name, category, names, node);
 
 function checkNameDeclared(
   name: string,
   category: string,
-  names: NameSet,
+  names: DeclaredNameSet,
   range: SourceRange,
 ): Diagnostic | undefined {
   if (names.has(name)) return undefined;

@@ -3,14 +3,18 @@
  * reveals its keys.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { NamedValues } from "../hosts/infer-shape.ts";
+import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 
 /** Reports a `hosts` expression that is known to be sensitive. Returns false if it reported an error. */
-export function checkNotSensitive(hosts: Expression, values: NamedValues, report: Report): boolean {
+export function checkNotSensitive(
+  hosts: Expression,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
+): boolean {
   const names: SensitivityContext = {
     variables: values.variables,
     isSensitiveLocal: memoiseLocalAnalysis(values.locals, (local) => isSensitive(local, names), false),
@@ -20,7 +24,7 @@ export function checkNotSensitive(hosts: Expression, values: NamedValues, report
   return false;
 }
 
-interface SensitivityContext extends Pick<NamedValues, "variables"> {
+interface SensitivityContext extends Pick<VariablesAndLocals, "variables"> {
   isSensitiveLocal(name: string): boolean;
 }
 

@@ -3,18 +3,18 @@
  * required settings and nested blocks. Values are validated later, once they are known.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
 import { isNeverNull, isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 import { checkNumberStrings } from "./number-strings.ts";
 
-export interface SettingsContext {
+export interface SettingsValidationContext {
   /** The name of the block as it appears in messages, such as `file`. */
   readonly blockName: string;
   /** The block that an error about a missing setting points to. */
@@ -29,11 +29,11 @@ export interface SettingsContext {
  * @returns the body without the invalid items, so that the remaining values can still be checked
  */
 export function checkSettings(
-  body: Body,
+  body: HclBody,
   schema: BlockSchema,
-  context: SettingsContext,
-  report: Report,
-): Body {
+  context: SettingsValidationContext,
+  report: DiagnosticCallback,
+): HclBody {
   const present = new Set<string>();
   const intendedNames = new Set<string>();
   const items: (Attribute | Block)[] = [];
@@ -84,8 +84,8 @@ const ensureQuoted = (blockName: string): string => (blockName.includes('"') ? b
 function checkAttribute(
   item: Attribute,
   schema: BlockSchema,
-  context: SettingsContext,
-  report: Report,
+  context: SettingsValidationContext,
+  report: DiagnosticCallback,
 ): Attribute | undefined {
   const { name, nameRange: range } = item;
   const fail = (code: string, summary: string, detail: string): undefined => {
@@ -124,9 +124,9 @@ function checkAttribute(
 function checkBlock(
   item: Block,
   schema: BlockSchema,
-  context: SettingsContext,
+  context: SettingsValidationContext,
   present: ReadonlySet<string>,
-  report: Report,
+  report: DiagnosticCallback,
 ): Block | undefined {
   const { type, typeRange: range } = item;
   const fail = (code: string, summary: string, detail: string): undefined => {
@@ -175,7 +175,7 @@ function checkBlock(
 }
 
 /** Returns a copy of a `dynamic` block in which the `content` block has the given body. */
-function withContentBody(item: Block, content: Block, body: Body): Block {
+function withContentBody(item: Block, content: Block, body: HclBody): Block {
   if (body === content.body) return item;
   const items = item.body.items.map((inner) => (inner === content ? { ...content, body } : inner));
   return { ...item, body: { ...item.body, items } };
@@ -186,9 +186,9 @@ function withContentBody(item: Block, content: Block, body: Body): Block {
  * unset.
  */
 function checkExclusiveGroups(
-  body: Body,
+  body: HclBody,
   schema: BlockSchema,
-  report: Report,
+  report: DiagnosticCallback,
 ): ReadonlySet<Attribute | Block> {
   const excluded = new Set<Attribute | Block>();
   const first = new Map<string, { readonly name: string; readonly nonNull: boolean }>();
@@ -220,7 +220,10 @@ function checkExclusiveGroups(
 }
 
 /** Returns the names of the settings and blocks that are allowed in this context. */
-const listAllowedNames = (schema: BlockSchema, { misplacedAdvice }: SettingsContext): readonly string[] =>
+const listAllowedNames = (
+  schema: BlockSchema,
+  { misplacedAdvice }: SettingsValidationContext,
+): readonly string[] =>
   listConfigurableNames(schema).filter((name) => getOwnProperty(misplacedAdvice, name) === undefined);
 
 const listConfigurableNames = (schema: BlockSchema): readonly string[] =>

@@ -3,13 +3,13 @@
  * with reasons.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
-import type { Allowance } from "../model.ts";
+import type { AllowedFinding } from "../model.ts";
 
 const advice =
   'Each key must have the form ANALYZER/RULE, and each value must be a literal string that gives the reason. For example: allow_findings = { "security/world-writable" = "Scanners drop files here." }.';
@@ -19,10 +19,10 @@ const advice =
  */
 export function declareAllowances(
   attribute: Attribute | undefined,
-  report: Report,
-): readonly Allowance[] | undefined {
+  report: DiagnosticCallback,
+): readonly AllowedFinding[] | undefined {
   if (attribute === undefined || isInvalidExpression(attribute.expression)) return undefined;
-  const fail = (code: string, summary: string, range: SourceRange): readonly Allowance[] => {
+  const fail = (code: string, summary: string, range: SourceRange): readonly AllowedFinding[] => {
     report(errorDiagnostic(code, summary, advice, { range }));
     return [];
   };

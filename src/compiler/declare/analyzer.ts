@@ -1,6 +1,6 @@
 /** @module Reads `analyzer` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -9,7 +9,7 @@ import { readBody } from "./body-reader.ts";
 import { readIdentifierLabel } from "./labels.ts";
 
 /** Reads an `analyzer` block. Any argument is accepted, because each analyzer validates its own settings. */
-export function declareAnalyzer(block: Block, report: Report): AnalyzerBlock | undefined {
+export function declareAnalyzer(block: Block, report: DiagnosticCallback): AnalyzerBlock | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const names = block.body.items.map((item) => (item.kind === "block" ? item.type : item.name));
@@ -24,7 +24,7 @@ export function declareAnalyzer(block: Block, report: Report): AnalyzerBlock | u
   return { name, source, settings, range: block.header };
 }
 
-function readSource(expression: Expression | undefined, report: Report): string | undefined {
+function readSource(expression: Expression | undefined, report: DiagnosticCallback): string | undefined {
   if (expression === undefined) return undefined;
   const source = literalString(expression);
   if (source) return source;
@@ -42,7 +42,10 @@ function readSource(expression: Expression | undefined, report: Report): string 
  * Warns about `analyzer` blocks in a child module. They are ignored, so a module cannot load code or disable its
  * caller's rules.
  */
-export function warnAboutAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
+export function warnAboutAnalyzersInModule(
+  analyzers: readonly AnalyzerBlock[],
+  report: DiagnosticCallback,
+): void {
   const detail =
     "Only the root module can configure analyzers, and they also check its child modules. Move this block to the root module.";
   for (const { range } of analyzers)

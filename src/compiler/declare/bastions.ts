@@ -3,7 +3,7 @@
  * in `ssh = { bastion = […] }`.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { jumpHostSecrets, jumpHostSettingNames, missingBastionAddressError } from "../../host/login/index.ts";
 import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
@@ -13,7 +13,7 @@ import { readBody } from "./body-reader.ts";
 import { readDynamicBlock } from "./dynamic-block.ts";
 
 /** Converts `bastion` and `dynamic "bastion"` blocks to an equivalent list of objects. */
-export function jumpHostsFromBlocks(blocks: readonly Block[], report: Report): Expression {
+export function jumpHostsFromBlocks(blocks: readonly Block[], report: DiagnosticCallback): Expression {
   const build = buildAt(blocks[0]!.header);
   // Adjacent static blocks are combined into one list.
   const parts: Expression[] = [];
@@ -48,7 +48,7 @@ export function jumpHostsFromBlocks(blocks: readonly Block[], report: Report): E
  * Converts a `dynamic "bastion"` block to an expression such as `[for hop in [for key, value in … : { key = key, value
  * = value }] : { address = hop.value }]`.
  */
-function jumpHostsFromDynamicBlock(block: Block, report: Report): Expression {
+function jumpHostsFromDynamicBlock(block: Block, report: DiagnosticCallback): Expression {
   const dynamic = readDynamicBlock(block, report);
   if (dynamic === undefined) return buildAt(block.header).broken();
   const { forEach, iterator, content } = dynamic;
@@ -66,7 +66,7 @@ function jumpHostsFromDynamicBlock(block: Block, report: Report): Expression {
   });
 }
 
-function jumpHostFromBlock({ body, header }: Block, report: Report): ObjectExpression {
+function jumpHostFromBlock({ body, header }: Block, report: DiagnosticCallback): ObjectExpression {
   const rules = { where: "bastion", attributes: jumpHostSettingNames, blocks: [] };
   const { attributes } = readBody(body, rules, report);
   const build = buildAt(header);

@@ -1,16 +1,16 @@
 /** @module Extracts the allowed arguments and nested blocks from a block body, and reports all other items. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { checkNoLabels } from "./labels.ts";
 
 /** The arguments and nested blocks that a block body may contain. */
-export interface BodyRules {
+export interface BlockBodySchema {
   /** The description of the block in messages, such as `a step`. */
   readonly where: string;
   readonly attributes: readonly string[];
@@ -25,7 +25,7 @@ export interface BodyRules {
   readonly advice?: (name: string) => string | undefined;
 }
 
-export interface BodyContent {
+export interface BlockBodyContent {
   readonly attributes: ReadonlyMap<string, Attribute>;
   readonly blocks: readonly Block[];
 }
@@ -34,7 +34,11 @@ export interface BodyContent {
  * Returns the allowed arguments and blocks of a body, and reports all others. Only the first of duplicate arguments is
  * kept.
  */
-export function readBody(body: Body, rules: BodyRules, report: Report): BodyContent {
+export function readBody(
+  body: HclBody,
+  rules: BlockBodySchema,
+  report: DiagnosticCallback,
+): BlockBodyContent {
   const attributes = new Map<string, Attribute>();
   const blocks: Block[] = [];
   for (const item of body.items) {
@@ -51,14 +55,19 @@ export function readBody(body: Body, rules: BodyRules, report: Report): BodyCont
   return { attributes, blocks };
 }
 
-const isOmittedByNull = ({ name, expression }: Attribute, { nullable }: BodyRules): boolean =>
+const isOmittedByNull = ({ name, expression }: Attribute, { nullable }: BlockBodySchema): boolean =>
   nullable?.includes(name) === true && isNullLiteral(expression);
 
-function reportUnsupportedName(name: string, rules: BodyRules, range: SourceRange, report: Report): void {
+function reportUnsupportedName(
+  name: string,
+  rules: BlockBodySchema,
+  range: SourceRange,
+  report: DiagnosticCallback,
+): void {
   if (rules.later?.includes(name)) report(unsupportedFeatureError(name, rules.where, range));
 }
 
-function unexpectedAttributeError(attribute: Attribute, rules: BodyRules): Diagnostic {
+function unexpectedAttributeError(attribute: Attribute, rules: BlockBodySchema): Diagnostic {
   const { name, nameRange: range } = attribute;
   if (rules.blocks.includes(name)) {
     return errorDiagnostic(
@@ -76,7 +85,7 @@ function unexpectedAttributeError(attribute: Attribute, rules: BodyRules): Diagn
   );
 }
 
-function unexpectedBlockError(block: Block, rules: BodyRules): Diagnostic {
+function unexpectedBlockError(block: Block, rules: BlockBodySchema): Diagnostic {
   const { type, typeRange: range } = block;
   if (rules.attributes.includes(type)) {
     return errorDiagnostic(
@@ -94,7 +103,7 @@ function unexpectedBlockError(block: Block, rules: BodyRules): Diagnostic {
   );
 }
 
-function formatUnknownNameDetail(name: string, rules: BodyRules, problem: string): string {
+function formatUnknownNameDetail(name: string, rules: BlockBodySchema, problem: string): string {
   const advice = rules.advice?.(name);
   if (advice !== undefined) return `${problem} ${advice}`;
   const names = [...rules.attributes, ...rules.blocks].filter((one) => !rules.later?.includes(one));
@@ -103,7 +112,11 @@ function formatUnknownNameDetail(name: string, rules: BodyRules, problem: string
 }
 
 /** Returns the first block of a type that may appear only once. Further blocks and any labels are reported. */
-export function readSingleBlock(blocks: readonly Block[], where: string, report: Report): Block | undefined {
+export function readSingleBlock(
+  blocks: readonly Block[],
+  where: string,
+  report: DiagnosticCallback,
+): Block | undefined {
   for (const block of blocks) checkNoLabels(block, report);
   for (const extra of blocks.slice(1)) {
     report(

@@ -1,9 +1,9 @@
 /** @module Reads `check` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import type { Check } from "../model.ts";
+import type { CheckBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
 import { readIdentifierLabel } from "./labels.ts";
@@ -12,7 +12,7 @@ import { readIdentifierLabel } from "./labels.ts";
  * Reads the assertions of a `check` block. Nested `data` blocks are skipped, because only external engines support
  * them.
  */
-export function declareCheck(block: Block, report: Report): Check | undefined {
+export function declareCheck(block: Block, report: DiagnosticCallback): CheckBlock | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const { blocks } = readBody(

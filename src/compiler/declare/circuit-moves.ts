@@ -3,20 +3,20 @@
  * itself.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { readBody } from "./body-reader.ts";
-import type { CircuitDeclaration, CircuitMove, CircuitRename, MemberMove } from "./declaration.ts";
+import type { CircuitDeclaration, CircuitMove, CircuitRename, StepOrModuleRename } from "./declaration.ts";
 import { checkNoLabels, formatFileAndLine } from "./labels.ts";
 
 const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
 
 /** The parsed `from` or `to` address of a `moved` block in a circuit. */
-interface MoveEndpoint {
+interface MovedBlockAddress {
   readonly type: (typeof movableTypes)[number];
   readonly name: string;
   readonly range: Expression;
@@ -26,7 +26,7 @@ interface MoveEndpoint {
  * Reads a `moved` block in a circuit. Reports an error and returns undefined if `from` or `to` is missing or invalid,
  * or if their types differ, as in a move from a step to a host.
  */
-export function declareCircuitMove(block: Block, report: Report): CircuitMove | undefined {
+export function declareCircuitMove(block: Block, report: DiagnosticCallback): CircuitMove | undefined {
   checkNoLabels(block, report);
   const { attributes } = readBody(
     block.body,
@@ -65,11 +65,14 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
     const ranges = { fromRange: from.range, toRange: to.range };
     return { of: "circuit", from: from.name, to: to.name, ...ranges, block };
   }
-  const member = ({ name, range }: MoveEndpoint) => ({ role: type, name, range });
+  const member = ({ name, range }: MovedBlockAddress) => ({ role: type, name, range });
   return { of: "member", from: member(from), to: member(to), block };
 }
 
-function readEndpoint(attribute: Attribute | undefined, report: Report): MoveEndpoint | undefined {
+function readEndpoint(
+  attribute: Attribute | undefined,
+  report: DiagnosticCallback,
+): MovedBlockAddress | undefined {
   if (attribute === undefined) return undefined;
   const { expression } = attribute;
   const [root, name] = splitAddress(expression) ?? [];
@@ -102,7 +105,7 @@ function splitAddress(expression: Expression): readonly [string, string] | undef
 export function checkMoves(
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly CircuitMove[] {
   const first = new Map<string, CircuitMove>();
   return circuit.moves.filter((move) => {
@@ -151,7 +154,11 @@ function repeatedSourceDiagnostic(
       );
 }
 
-function checkMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, report: Report): boolean {
+function checkMemberMove(
+  { from, to }: StepOrModuleRename,
+  circuit: CircuitDeclaration,
+  report: DiagnosticCallback,
+): boolean {
   const members = { step: circuit.steps, handler: circuit.handlers, module: circuit.calls };
   const known = members[to.role].map(({ name }) => name);
   if (!known.includes(to.name) && to.role !== "module" && mayHaveSkippedMember(circuit, to.role, to.name))
@@ -182,7 +189,7 @@ function checkCircuitRename(
   { from, to, fromRange, toRange }: CircuitRename,
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
-  report: Report,
+  report: DiagnosticCallback,
 ): boolean {
   if (to !== circuit.name) {
     report(
@@ -203,7 +210,7 @@ function checkCircuitRename(
 const stillDeclaredError = (
   type: string,
   name: string,
-  range: MoveEndpoint["range"] | CircuitRename["fromRange"],
+  range: MovedBlockAddress["range"] | CircuitRename["fromRange"],
 ) =>
   errorDiagnostic(
     "moved-object-still-declared",

@@ -2,14 +2,14 @@
  * @module Reads a `circuit` block.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { declareCall } from "../calls/declare-call.ts";
 import type { Configuration } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";
 import { playKeywordAdvice } from "./ansible-keywords.ts";
-import { type BodyContent, type BodyRules, readBody } from "./body-reader.ts";
+import { type BlockBodyContent, type BlockBodySchema, readBody } from "./body-reader.ts";
 import { declareCircuitMove } from "./circuit-moves.ts";
 import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
 import { declareFleet, fleetAttributes } from "./fleet.ts";
@@ -19,7 +19,7 @@ import { readReferenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareStep } from "./step.ts";
 
-const rules: BodyRules = {
+const rules: BlockBodySchema = {
   where: "a circuit",
   attributes: ["hosts", "ssh", "depends_on", "allow_findings", ...fleetAttributes],
   nullable: ["ssh", "depends_on", "allow_findings", ...fleetAttributes],
@@ -37,7 +37,7 @@ export function declareCircuit(
   block: Block,
   kinds: KindRegistry,
   modules: ReadonlyMap<string, Configuration>,
-  report: Report,
+  report: DiagnosticCallback,
 ): CircuitDeclaration | undefined {
   const name = readNameLabel(block, "circuit", report);
   if (name === undefined) return undefined;
@@ -70,7 +70,11 @@ export function declareCircuit(
 }
 
 /** Rejects settings such as `rollout` and `order` in a circuit that inherits its hosts from a calling circuit. */
-function rejectFleetSettings(circuit: string, { attributes, blocks }: BodyContent, report: Report): void {
+function rejectFleetSettings(
+  circuit: string,
+  { attributes, blocks }: BlockBodyContent,
+  report: DiagnosticCallback,
+): void {
   const written = [
     ...fleetAttributes.flatMap((name) => attributes.get(name) ?? []),
     ...blocks.flatMap(({ type, typeRange }) =>

@@ -1,16 +1,20 @@
 /** @module Reads the blocks that contain a condition: `validation`, `assert`, `precondition` and `postcondition`. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import type { Condition } from "../model.ts";
-import { type BodyContent, readBody } from "./body-reader.ts";
+import type { CustomCondition } from "../model.ts";
+import { type BlockBodyContent, readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
 /** Reads the `condition` and `error_message` arguments of a block. Returns undefined if either is missing. */
-export function declareCondition(block: Block, where: string, report: Report): Condition | undefined {
+export function declareCondition(
+  block: Block,
+  where: string,
+  report: DiagnosticCallback,
+): CustomCondition | undefined {
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
@@ -38,10 +42,10 @@ const constantConditionError = (range: SourceRange) =>
 
 /** Returns the expression of a required argument. Reports an error and returns undefined if the argument is missing. */
 export function requireArgument(
-  content: BodyContent,
+  content: BlockBodyContent,
   name: string,
   block: Block,
-  report: Report,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
@@ -68,7 +72,7 @@ const lifecycleArguments = [
 const lifecycleBlocks = ["precondition", "postcondition"];
 
 /** Reports unknown arguments and blocks in a `lifecycle` block, and checks its conditions. OpenTofu defines their meaning. */
-export function checkLifecycle(block: Block, report: Report): void {
+export function checkLifecycle(block: Block, report: DiagnosticCallback): void {
   const content = readBody(
     block.body,
     { where: "a lifecycle block", attributes: lifecycleArguments, blocks: lifecycleBlocks },

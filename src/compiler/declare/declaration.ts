@@ -5,7 +5,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { AnalyzerAnnotations, Circuit, ModuleCall, Retries } from "../model.ts";
+import type { AnalyzerAnnotations, Circuit, ModuleCall, RetrySettings } from "../model.ts";
 
 /** The parts of a step kind (resource type) that the compiler needs. */
 export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
@@ -26,30 +26,30 @@ export interface CircuitDeclaration {
   readonly ssh: SshDeclaration | undefined;
   /** The elements of the circuit's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
-  readonly fleet: FleetSettings;
+  readonly fleet: HostExecutionSettings;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMove[];
   /** The steps, in execution order. */
   readonly steps: readonly StepDeclaration[];
   /** The `module` blocks, in source order. Each one runs at its position between the steps. */
-  readonly calls: readonly CallDeclaration[];
+  readonly calls: readonly ModuleCallDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
 }
 
 /** The settings that control how a circuit is applied across its hosts. */
-export type FleetSettings = Pick<
+export type HostExecutionSettings = Pick<
   Circuit,
   "rollout" | "order" | "onFailure" | "onHostGone" | "skipsUnreachable"
 >;
 
 /** A `moved` block in a circuit. */
-export type CircuitMove = MemberMove | HostMove | CircuitRename;
+export type CircuitMove = StepOrModuleRename | HostMove | CircuitRename;
 
 /** A move that renames a step, handler or module. */
-export interface MemberMove {
+export interface StepOrModuleRename {
   readonly of: "member";
-  readonly from: MemberName;
-  readonly to: MemberName;
+  readonly from: CircuitBlockName;
+  readonly to: CircuitBlockName;
   readonly block: Block;
 }
 
@@ -71,7 +71,7 @@ export interface CircuitRename {
   readonly block: Block;
 }
 
-export interface MemberName {
+export interface CircuitBlockName {
   readonly role: "step" | "handler" | "module";
   readonly name: string;
   readonly range: SourceRange;
@@ -92,7 +92,7 @@ export type SshDeclaration =
       readonly attributes?: ReadonlySet<string> | undefined;
     };
 
-interface MemberDeclaration {
+interface StepOrHandlerDeclaration {
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly block: Block;
@@ -107,7 +107,7 @@ interface MemberDeclaration {
   readonly ssh: SshDeclaration | undefined;
 }
 
-export interface StepDeclaration extends MemberDeclaration {
+export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly forEach: Expression | undefined;
   readonly when: Attribute | undefined;
   /** Whether the step runs only on the first host of the circuit. */
@@ -115,9 +115,9 @@ export interface StepDeclaration extends MemberDeclaration {
   /** The name or login of the host that the step is delegated to, if `run_on` is set. */
   readonly runOn: Expression | undefined;
   readonly drift: Block | undefined;
-  readonly retries: Retries | undefined;
+  readonly retries: RetrySettings | undefined;
   readonly ignoreErrors: Expression | undefined;
-  readonly notify: readonly Notification[];
+  readonly notify: readonly HandlerNotification[];
   readonly onRemove: Attribute | undefined;
   /** The elements of the step's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
@@ -125,10 +125,10 @@ export interface StepDeclaration extends MemberDeclaration {
   readonly lifecycle: Block | undefined;
 }
 
-export type HandlerDeclaration = MemberDeclaration;
+export type HandlerDeclaration = StepOrHandlerDeclaration;
 
 /** A `module` block in a circuit. */
-export interface CallDeclaration
+export interface ModuleCallDeclaration
   extends Pick<
     StepDeclaration,
     | "name"
@@ -151,23 +151,23 @@ export interface CallDeclaration
 }
 
 /** A step or module call. Unlike handlers, both run in source order. */
-export type StepOrCall = StepDeclaration | CallDeclaration;
+export type StepOrModuleCall = StepDeclaration | ModuleCallDeclaration;
 
 /** Returns the steps and module calls of a circuit in execution order. */
-export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrCall[] =>
+export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrModuleCall[] =>
   calls.length === 0 ? steps : [...steps, ...calls].sort((a, b) => a.block.start - b.block.start);
 
 /** Returns the information that analyzers need about a circuit, step or handler. */
 export const getAnnotations = ({
   allowances,
   ssh,
-}: CircuitDeclaration | MemberDeclaration): AnalyzerAnnotations => ({
+}: CircuitDeclaration | StepOrHandlerDeclaration): AnalyzerAnnotations => ({
   ...(allowances !== undefined && { allowances }),
   ...(ssh?.form === "block" && { writtenLogin: ssh.settings }),
 });
 
 /** One element of `notify`. */
-export interface Notification {
+export interface HandlerNotification {
   readonly handler: string;
   readonly range: SourceRange;
   /** The ranges of any duplicate entries for the same handler in the `notify` list. */

@@ -1,27 +1,27 @@
 /** @module Collects the declarations in a directory's files, grouped by block type. References are resolved later. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { providerBlock } from "../../host/login/index.ts";
-import type { Block, Body } from "../../lang/hcl/tree.ts";
+import type { Block, HclBody } from "../../lang/hcl/tree.ts";
 import { checkSettings } from "../check/settings.ts";
 import type {
   AnalyzerBlock,
-  Backend,
-  Check,
+  BackendBlock,
+  CheckBlock,
   Configuration,
-  Import,
+  ImportBlock,
   ModuleCall,
-  Moved,
+  MovedBlock,
   NamedExpression,
-  Output,
+  OutputBlock,
   ParsedFile,
-  Removed,
+  RemovedBlock,
   Resource,
   SkippedDeclarations,
-  Variable,
+  VariableBlock,
 } from "../model.ts";
 import { resourceName } from "../names.ts";
 import { findSkippedNames, hasGap } from "../source/skipped-ranges.ts";
@@ -39,19 +39,19 @@ import { declareLocals, declareOutput } from "./values.ts";
 import { declareVariable } from "./variable.ts";
 
 /** The blocks declared in one directory, before its circuits are compiled to resources. */
-export interface Declarations {
+export interface DirectoryDeclarations {
   readonly circuits: CircuitDeclaration[];
   readonly resources: Resource[];
-  readonly variables: Variable[];
+  readonly variables: VariableBlock[];
   readonly locals: NamedExpression[];
-  readonly outputs: Output[];
+  readonly outputs: OutputBlock[];
   readonly modules: ModuleCall[];
-  readonly moved: Moved[];
-  readonly removed: Removed[];
-  readonly imports: Import[];
-  readonly checks: Check[];
+  readonly moved: MovedBlock[];
+  readonly removed: RemovedBlock[];
+  readonly imports: ImportBlock[];
+  readonly checks: CheckBlock[];
   readonly analyzers: AnalyzerBlock[];
-  readonly backends: Backend[];
+  readonly backends: BackendBlock[];
   readonly providers: Block[];
   readonly unsupportedBlocks: { readonly block: Block; readonly reason: string }[];
   /** The declarations that were skipped because of errors, all of which have been reported. */
@@ -66,13 +66,16 @@ export interface DeclarationContext {
   readonly kinds: KindRegistry;
   /** The configurations of local modules, keyed by `source` as written. */
   readonly modules: ReadonlyMap<string, Configuration>;
-  readonly report: Report;
+  readonly report: DiagnosticCallback;
 }
 
 /** Reads all top-level blocks of the given files, and reports the invalid ones. */
-export function declareAll(sources: readonly ParsedFile[], context: DeclarationContext): Declarations {
+export function declareAll(
+  sources: readonly ParsedFile[],
+  context: DeclarationContext,
+): DirectoryDeclarations {
   const { report } = context;
-  const found: Declarations = {
+  const found: DirectoryDeclarations = {
     circuits: [],
     resources: [],
     variables: [],
@@ -114,7 +117,7 @@ const alwaysReadBlockTypes: readonly string[] = [
   "tofu",
 ];
 
-function declare(block: Block, found: Declarations, context: DeclarationContext): void {
+function declare(block: Block, found: DirectoryDeclarations, context: DeclarationContext): void {
   if (!checkLabelCount(block, context.report)) {
     if (block.type !== "provider") found.skipped.blocks.add("resource");
     return;
@@ -126,7 +129,7 @@ function declare(block: Block, found: Declarations, context: DeclarationContext)
 }
 
 /** A function that adds the declarations of one block to `found`. */
-type BlockReader = (block: Block, found: Declarations, context: DeclarationContext) => void;
+type BlockReader = (block: Block, found: DirectoryDeclarations, context: DeclarationContext) => void;
 
 const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   circuit: addCircuit,
@@ -174,7 +177,11 @@ function pushIfDefined<T>(list: T[], value: T | undefined): boolean {
   return true;
 }
 
-function addCircuit(block: Block, found: Declarations, { kinds, modules, report }: DeclarationContext): void {
+function addCircuit(
+  block: Block,
+  found: DirectoryDeclarations,
+  { kinds, modules, report }: DeclarationContext,
+): void {
   checkInCircuitFile(block, "A circuit", report);
   const circuit = declareCircuit(block, kinds, modules, report);
   if (circuit === undefined) {
@@ -188,7 +195,7 @@ function addCircuit(block: Block, found: Declarations, { kinds, modules, report 
   );
 }
 
-const findBackends = ({ body }: Block): readonly Backend[] =>
+const findBackends = ({ body }: Block): readonly BackendBlock[] =>
   body.items.flatMap((item) =>
     item.kind === "block" && isBackend(item)
       ? [{ type: item.labels[0]!.value, body: item.body, range: item.header }]
@@ -203,7 +210,7 @@ const requiredLabels: Readonly<Record<string, readonly string[]>> = {
   resource: ["type", "name"],
 };
 
-function checkLabelCount(block: Block, report: Report): boolean {
+function checkLabelCount(block: Block, report: DiagnosticCallback): boolean {
   const { type, labels, header } = block;
   if (type === "terraform" || type === "tofu") checkNoLabels(block, report);
   const wanted = requiredLabels[type];
@@ -222,7 +229,7 @@ function checkLabelCount(block: Block, report: Report): boolean {
 }
 
 /** Records the steps and handlers whose resources are missing or incomplete because of errors. */
-function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: Declarations): void {
+function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: DirectoryDeclarations): void {
   const { name, steps, handlers } = circuit;
   for (const member of [...steps, ...handlers]) {
     if (member.kind === undefined || hasGap(member.block))
@@ -236,14 +243,14 @@ function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: Declarat
 /** The arguments of a provider block that the engine handles itself. */
 const providerMetaArguments: readonly string[] = ["alias", "version", "for_each"];
 
-function checkProvider(block: Block, report: Report): void {
+function checkProvider(block: Block, report: DiagnosticCallback): void {
   const items = block.body.items.filter(
     (item) => item.kind === "block" || !providerMetaArguments.includes(item.name),
   );
   checkSettings({ ...block.body, items }, providerBlock, { blockName: 'provider "conn3x"', block }, report);
 }
 
-function findUnsupported(block: Block): Declarations["unsupportedBlocks"] {
+function findUnsupported(block: Block): DirectoryDeclarations["unsupportedBlocks"] {
   const reason = explainUnsupportedBlock(block);
   return reason === undefined ? [] : [{ block, reason }];
 }
@@ -251,7 +258,7 @@ function findUnsupported(block: Block): Declarations["unsupportedBlocks"] {
 /**
  * Reports a Conn3x block outside a circuit file. OpenTofu reads all other files directly and would reject the block.
  */
-function checkInCircuitFile(block: Block, description: string, report: Report): void {
+function checkInCircuitFile(block: Block, description: string, report: DiagnosticCallback): void {
   if (getSourceType(block.file.name) === "circuit") return;
   report(
     errorDiagnostic(
@@ -263,7 +270,7 @@ function checkInCircuitFile(block: Block, description: string, report: Report): 
   );
 }
 
-function readTopLevelBlocks(body: Body, report: Report): readonly Block[] {
+function readTopLevelBlocks(body: HclBody, report: DiagnosticCallback): readonly Block[] {
   return body.items.filter((item): item is Block => {
     if (item.kind === "attribute") {
       report(

@@ -1,6 +1,6 @@
 /** @module Validates the `drift` block of a step, which becomes a nested block of the compiled resource. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -16,7 +16,11 @@ import type { KindDeclaration } from "./declaration.ts";
  *
  * @returns the block without invalid items, or undefined if the step's resource type does not support drift detection
  */
-export function checkDrift(drift: Block, kind: KindDeclaration, report: Report): Block | undefined {
+export function checkDrift(
+  drift: Block,
+  kind: KindDeclaration,
+  report: DiagnosticCallback,
+): Block | undefined {
   const schema = kind.schema.blocks.drift;
   if (schema === undefined) {
     report(
@@ -34,7 +38,7 @@ export function checkDrift(drift: Block, kind: KindDeclaration, report: Report):
   return { ...drift, body };
 }
 
-function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void {
+function checkIgnored(drift: Block, kind: KindDeclaration, report: DiagnosticCallback): void {
   const ignore = drift.body.items.find((item) => item.kind === "attribute" && item.name === "ignore");
   if (ignore?.kind !== "attribute" || ignore.expression.kind !== "tuple") return;
   for (const item of ignore.expression.items) {

@@ -4,7 +4,7 @@
  * Source: OpenTofu's documentation, "dynamic Blocks".
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { readIteratorName } from "../lower/expressions.ts";
@@ -27,9 +27,9 @@ export const getEffectiveBlockType = ({ type, labels }: Block): string =>
 const rules = { where: "a dynamic block", attributes: ["for_each", "iterator"], blocks: ["content"] };
 
 /** Reads a `dynamic` block. Returns undefined after reporting an error. */
-export function readDynamicBlock(block: Block, report: Report): DynamicBlock | undefined {
+export function readDynamicBlock(block: Block, report: DiagnosticCallback): DynamicBlock | undefined {
   let isValid = true;
-  const fail: Report = (problem) => {
+  const fail: DiagnosticCallback = (problem) => {
     isValid = false;
     report(problem);
   };

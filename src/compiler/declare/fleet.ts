@@ -3,20 +3,23 @@
  * `on_host_gone` and `on_unreachable`.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { checkDuration, checkHostCount } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Rollout } from "../model.ts";
-import { type BodyContent, readBody, readSingleBlock } from "./body-reader.ts";
-import type { FleetSettings } from "./declaration.ts";
+import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
+import type { HostExecutionSettings } from "./declaration.ts";
 
 const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 
 export const fleetAttributes: readonly string[] = ["order", "on_failure", "on_host_gone", "on_unreachable"];
 
-export function declareFleet({ attributes, blocks }: BodyContent, report: Report): FleetSettings {
+export function declareFleet(
+  { attributes, blocks }: BlockBodyContent,
+  report: DiagnosticCallback,
+): HostExecutionSettings {
   const rollout = readSingleBlock(
     blocks.filter((block) => block.type === "rollout"),
     "a circuit",
@@ -33,7 +36,7 @@ export function declareFleet({ attributes, blocks }: BodyContent, report: Report
   };
 }
 
-function declareRollout(block: Block, report: Report): Rollout {
+function declareRollout(block: Block, report: DiagnosticCallback): Rollout {
   const { attributes } = readBody(
     block.body,
     { where: "rollout", attributes: rolloutSettings, nullable: rolloutSettings, blocks: [] },
@@ -55,7 +58,7 @@ function declareRollout(block: Block, report: Report): Rollout {
 function readKeyword<W extends string>(
   attribute: Attribute | undefined,
   words: readonly W[],
-  report: Report,
+  report: DiagnosticCallback,
 ): W | undefined {
   if (attribute === undefined) return undefined;
   const text = literalString(attribute.expression);

@@ -2,7 +2,7 @@
  * @module Reads a `handler` block.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { declareAllowances } from "./allowances.ts";
@@ -16,7 +16,7 @@ import { declareSsh } from "./ssh.ts";
 export function declareHandler(
   block: Block,
   kinds: KindRegistry,
-  report: Report,
+  report: DiagnosticCallback,
 ): HandlerDeclaration | undefined {
   const name = readNameLabel(block, "handler", report);
   if (name === undefined) return undefined;
@@ -47,7 +47,7 @@ export function declareHandler(
 
 const stepOnlyBlocks: readonly string[] = ["drift", "retries", "lifecycle"];
 
-const reportStepOnlyBlock = ({ type, typeRange }: Block, report: Report): void =>
+const reportStepOnlyBlock = ({ type, typeRange }: Block, report: DiagnosticCallback): void =>
   report(
     errorDiagnostic(
       "misplaced-setting",

@@ -1,6 +1,6 @@
 /** @module Finds the nested block that determines the resource type of a step or handler, such as `file { … }`. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -27,7 +27,7 @@ export function declareKind(
   role: "step" | "handler",
   blocks: readonly Block[],
   kinds: KindRegistry,
-  report: Report,
+  report: DiagnosticCallback,
 ): DeclaredKind {
   const wanted = role === "step" ? "step" : "action";
   const known = new Map<string, KindDeclaration>();
@@ -63,7 +63,12 @@ export function declareKind(
   return { kind: known.get(first.type), settings };
 }
 
-function reportUnknownKind(block: Block, role: string, known: readonly string[], report: Report): void {
+function reportUnknownKind(
+  block: Block,
+  role: string,
+  known: readonly string[],
+  report: DiagnosticCallback,
+): void {
   report(
     errorDiagnostic(
       "unknown-kind",
@@ -74,7 +79,7 @@ function reportUnknownKind(block: Block, role: string, known: readonly string[],
   );
 }
 
-function reportLabel(block: Block, report: Report): void {
+function reportLabel(block: Block, report: DiagnosticCallback): void {
   report(
     errorDiagnostic(
       "unexpected-block-label",
@@ -85,7 +90,12 @@ function reportLabel(block: Block, report: Report): void {
   );
 }
 
-function reportMissingKind(member: Block, role: string, known: readonly string[], report: Report): void {
+function reportMissingKind(
+  member: Block,
+  role: string,
+  known: readonly string[],
+  report: DiagnosticCallback,
+): void {
   report(
     errorDiagnostic(
       "missing-kind",

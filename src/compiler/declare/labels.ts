@@ -1,10 +1,10 @@
 /** @module Validates block labels, such as the names of circuits, steps, handlers, variables and outputs. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Label } from "../../lang/hcl/tree.ts";
+import type { Block, BlockLabel } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { validateName } from "../names.ts";
 
@@ -12,8 +12,8 @@ import { validateName } from "../names.ts";
 export function readNameLabel(
   block: Block,
   role: "circuit" | "step" | "handler" | "module",
-  report: Report,
-): Label | undefined {
+  report: DiagnosticCallback,
+): BlockLabel | undefined {
   const [label, extra] = block.labels;
   if (label === undefined || extra !== undefined) {
     const summary = label === undefined ? `Missing ${role} name` : `Too many labels on ${role} block`;
@@ -38,7 +38,7 @@ export function readNameLabel(
 /**
  * Returns the single label of a block, which must be an identifier. Returns undefined after reporting invalid labels.
  */
-export function readIdentifierLabel(block: Block, report: Report): string | undefined {
+export function readIdentifierLabel(block: Block, report: DiagnosticCallback): string | undefined {
   const [label, extra] = block.labels;
   if (label !== undefined && extra === undefined && isIdentifier(label.value)) return label.value;
   report(
@@ -53,7 +53,7 @@ export function readIdentifierLabel(block: Block, report: Report): string | unde
 }
 
 /** Reports a label on a block that must not have labels. */
-export function checkNoLabels(block: Block, report: Report): void {
+export function checkNoLabels(block: Block, report: DiagnosticCallback): void {
   const [label] = block.labels;
   if (label === undefined) return;
   report(
@@ -72,7 +72,7 @@ export function checkNoLabels(block: Block, report: Report): void {
 export function removeDuplicateNames<D extends { readonly name: string; readonly nameRange: SourceRange }>(
   members: readonly D[],
   role: "circuit" | "step" | "handler" | "module",
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly D[] {
   const seen = new Map<string, D>();
   for (const member of members) {

@@ -1,6 +1,6 @@
 /** @module Reads arguments that must be literals because they are needed before any expression is evaluated. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -9,7 +9,7 @@ import { literalString } from "../hosts/literal.ts";
  * Reads an argument that must be a string literal, and reports an error if it is not. Returns an empty string if the
  * argument is unset or invalid.
  */
-export function readLiteralString(attribute: Attribute | undefined, report: Report): string {
+export function readLiteralString(attribute: Attribute | undefined, report: DiagnosticCallback): string {
   if (attribute === undefined) return "";
   const text = literalString(attribute.expression);
   if (text === undefined) reportNotLiteral(attribute, "a quoted string without ${…}", report);
@@ -25,7 +25,7 @@ export function readLiteralString(attribute: Attribute | undefined, report: Repo
 export function readLiteralBoolean(
   attribute: Attribute | undefined,
   defaultValue: boolean,
-  report: Report,
+  report: DiagnosticCallback,
   valueIfInvalid = defaultValue,
 ): boolean {
   if (attribute === undefined) return defaultValue;
@@ -37,7 +37,7 @@ export function readLiteralBoolean(
   return valueIfInvalid;
 }
 
-const reportNotLiteral = (attribute: Attribute, expected: string, report: Report): void =>
+const reportNotLiteral = (attribute: Attribute, expected: string, report: DiagnosticCallback): void =>
   report(
     errorDiagnostic(
       "literal-required",

@@ -1,6 +1,6 @@
 /** @module Reads `module` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -32,7 +32,7 @@ const metaArguments: readonly string[] = [
 export function declareModule(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
-  report: Report,
+  report: DiagnosticCallback,
 ): ModuleCall | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
@@ -72,7 +72,7 @@ export function declareModule(
 }
 
 /** Reports a literal module source that is empty or not a string. */
-function checkSource(source: Expression | undefined, report: Report): void {
+function checkSource(source: Expression | undefined, report: DiagnosticCallback): void {
   const kind = source && describeLiteral(source);
   if (source === undefined || kind === undefined) return;
   const problem =
@@ -92,7 +92,7 @@ function checkSource(source: Expression | undefined, report: Report): void {
   );
 }
 
-const reportBlock = (block: Block, report: Report): void =>
+const reportBlock = (block: Block, report: DiagnosticCallback): void =>
   report(
     errorDiagnostic(
       "unsupported-block",
@@ -109,7 +109,7 @@ function checkInputs(
   block: Block,
   inputs: readonly Attribute[],
   { variables, incomplete, gaps }: Configuration,
-  report: Report,
+  report: DiagnosticCallback,
 ): void {
   // A variable that appears to be missing may be in a part of the module that could not be parsed.
   if (incomplete || gaps !== undefined) return;

@@ -1,14 +1,14 @@
 /** @module Reads top-level `moved`, `removed` and `import` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { parseAddress } from "../address.ts";
-import type { Address, Import, Moved, Removed } from "../model.ts";
-import { type BodyContent, readBody, readSingleBlock } from "./body-reader.ts";
+import type { ImportBlock, MovedBlock, RemovedBlock, ResourceOrModuleAddress } from "../model.ts";
+import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
-export function declareMoved(block: Block, report: Report): Moved | undefined {
+export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlock | undefined {
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
@@ -19,7 +19,7 @@ export function declareMoved(block: Block, report: Report): Moved | undefined {
   return from === undefined || to === undefined ? undefined : { from, to, range: block.header };
 }
 
-export function declareRemoved(block: Block, report: Report): Removed | undefined {
+export function declareRemoved(block: Block, report: DiagnosticCallback): RemovedBlock | undefined {
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
@@ -36,7 +36,7 @@ export function declareRemoved(block: Block, report: Report): Removed | undefine
   return from === undefined ? undefined : { from, destroy, range: block.header };
 }
 
-function readDestroy(lifecycle: Block, report: Report): boolean {
+function readDestroy(lifecycle: Block, report: DiagnosticCallback): boolean {
   const rules = { where: "the lifecycle block of a removed block", attributes: ["destroy"], blocks: [] };
   const destroy = readBody(lifecycle.body, rules, report).attributes.get("destroy")?.expression;
   if (destroy === undefined) return true;
@@ -54,7 +54,7 @@ function readDestroy(lifecycle: Block, report: Report): boolean {
   return true;
 }
 
-export function declareImport(block: Block, report: Report): Import | undefined {
+export function declareImport(block: Block, report: DiagnosticCallback): ImportBlock | undefined {
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
@@ -69,11 +69,11 @@ export function declareImport(block: Block, report: Report): Import | undefined 
 }
 
 function readAddressArgument(
-  content: BodyContent,
+  content: BlockBodyContent,
   name: string,
   block: Block,
-  report: Report,
-): Address | undefined {
+  report: DiagnosticCallback,
+): ResourceOrModuleAddress | undefined {
   const expression = requireArgument(content, name, block, report);
   if (expression === undefined) return undefined;
   const address = parseAddress(expression);
@@ -91,10 +91,10 @@ function readAddressArgument(
 }
 
 function requireArgument(
-  content: BodyContent,
+  content: BlockBodyContent,
   name: string,
   block: Block,
-  report: Report,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {

@@ -1,6 +1,6 @@
 /** @module Reads lists of references, such as `depends_on`. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 
@@ -10,7 +10,7 @@ export type ReferencePath = readonly string[];
 /**
  * Returns the references in an argument such as `depends_on = […]`, and reports any element that is not a reference.
  */
-export function readReferenceList(attribute: Attribute, report: Report): readonly Expression[] {
+export function readReferenceList(attribute: Attribute, report: DiagnosticCallback): readonly Expression[] {
   const { name, expression } = attribute;
   if (expression.kind !== "tuple") {
     report(

@@ -1,10 +1,10 @@
 /** @module Reads hand-written `resource "conn3x_…"` and `data "conn3x_…"` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression, Label } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, BlockLabel, Expression } from "../../lang/hcl/tree.ts";
 import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isIdentifier } from "../../values/strings.ts";
@@ -19,7 +19,11 @@ import { getReferencePath, readReferenceList } from "./reference-list.ts";
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
 /** Reads a `resource` or `data` block. Returns undefined after reporting invalid labels or an unknown type. */
-export function declareResource(block: Block, kinds: KindRegistry, report: Report): Resource | undefined {
+export function declareResource(
+  block: Block,
+  kinds: KindRegistry,
+  report: DiagnosticCallback,
+): Resource | undefined {
   const labels = readResourceLabels(block, report);
   if (labels === undefined) return undefined;
   const [type, name] = labels;
@@ -60,7 +64,10 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
 }
 
 /** Returns the type and name labels of a resource block, or undefined after reporting invalid labels. */
-function readResourceLabels({ labels, header }: Block, report: Report): readonly [Label, Label] | undefined {
+function readResourceLabels(
+  { labels, header }: Block,
+  report: DiagnosticCallback,
+): readonly [BlockLabel, BlockLabel] | undefined {
   const [type, name, extra] = labels;
   if (type !== undefined && name !== undefined && extra === undefined && isIdentifier(name.value))
     return [type, name];
@@ -76,7 +83,7 @@ function readResourceLabels({ labels, header }: Block, report: Report): readonly
 }
 
 /** Splits a resource body into its meta-arguments, its `lifecycle` block and the remaining items. */
-function splitResourceBody({ body }: Block, report: Report) {
+function splitResourceBody({ body }: Block, report: DiagnosticCallback) {
   const meta = new Map<string, Attribute>();
   const lifecycles: Block[] = [];
   const items: (Attribute | Block)[] = [];
@@ -94,7 +101,7 @@ function splitResourceBody({ body }: Block, report: Report) {
  * Reports circuits, steps and handlers in a resource's `depends_on`. OpenTofu receives the block unchanged and cannot
  * resolve them.
  */
-function reportCircuitNames({ expression }: Attribute, report: Report): void {
+function reportCircuitNames({ expression }: Attribute, report: DiagnosticCallback): void {
   if (expression.kind !== "tuple") return;
   for (const item of expression.items) {
     const root = getReferencePath(item)?.[0];
@@ -111,7 +118,10 @@ function reportCircuitNames({ expression }: Attribute, report: Report): void {
 }
 
 /** Returns the addresses of the objects that a `depends_on` argument lists. */
-export const readDependencyAddresses = (dependsOn: Attribute, report: Report): readonly string[] =>
+export const readDependencyAddresses = (
+  dependsOn: Attribute,
+  report: DiagnosticCallback,
+): readonly string[] =>
   readReferenceList(dependsOn, report).flatMap((item) =>
     getReferencePath(item)!.length > 1 ? [getReferencedAddress(item)] : [],
   );

@@ -3,7 +3,7 @@
  * circuit or an object with connection settings.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -13,19 +13,19 @@ import { describeLiteral } from "../check/literal-values.ts";
 import { readHostObject } from "../hosts/host-definition.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey, literalString } from "../hosts/literal.ts";
-import { circuitHostTarget, externalHostTarget, type LoginTarget } from "../hosts/login.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { circuitHostTarget, externalHostTarget, type LoginTargetHost } from "../hosts/login.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
-import type { Scope } from "../lower/scope.ts";
+import type { CircuitNameScope } from "../lower/scope.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
 /** Returns the host that a step with `run_on` logs in to, and reports an invalid `run_on` value. */
 export function resolveRunOn(
   runOn: Expression,
   hosts: NormalisedHosts,
-  scope: Scope,
-  report: Report,
-): LoginTarget {
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): LoginTargetHost {
   if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report);
   const outside = externalHostTarget(hosts, scope.host);
   if (runOn.kind === "object" && runOn.items.every(({ key }) => literalKey(key) !== undefined)) {
@@ -56,7 +56,7 @@ export function resolveRunOn(
     return outside;
   }
   const resolved = resolveExpression(runOn, scope, report);
-  const all = (build: Builder) => buildAllHosts(scope.circuit, build);
+  const all = (build: SyntaxNodeBuilder) => buildAllHosts(scope.circuit, build);
   if (isKnownString(runOn)) return circuitHostTarget(hosts, (build) => build.index(all(build), resolved));
   // The value may be a host name, an object with an address, or null for the current host. This is known only after
   // evaluation.
@@ -88,9 +88,9 @@ export function resolveRunOn(
 
 function resolveRunOnObject(
   object: Expression & { readonly kind: "object" },
-  scope: Scope,
-  report: Report,
-): LoginTarget {
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): LoginTargetHost {
   const { address, settings, vars, groups } = readHostObject(object, report);
   for (const [name, range] of Object.entries({ vars, groups })) {
     if (range === undefined) continue;

@@ -2,7 +2,7 @@
  * @module Reads the login settings of a circuit, step or handler from an `ssh { … }` block or an `ssh = …` argument.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   checkJumpHosts,
@@ -32,7 +32,7 @@ export function declareSsh(
   attribute: Attribute | undefined,
   blocks: readonly Block[],
   where: string,
-  report: Report,
+  report: DiagnosticCallback,
 ): SshDeclaration | undefined {
   const block = readSingleBlock(blocks, where, report);
   if (attribute !== undefined && block !== undefined) {
@@ -55,7 +55,7 @@ export function declareSsh(
     : { form: "object", range: value, object: value };
 }
 
-function fromBlock(block: Block, report: Report): SshDeclaration {
+function fromBlock(block: Block, report: DiagnosticCallback): SshDeclaration {
   // Static and dynamic blocks are collected together to preserve the order of the hops.
   const bastions = block.body.items.filter(
     (item): item is Block => item.kind === "block" && getEffectiveBlockType(item) === "bastion",
@@ -85,7 +85,7 @@ function fromBlock(block: Block, report: Report): SshDeclaration {
   return { form: "block", range: block.header, settings };
 }
 
-function fromObject(object: ObjectExpression, report: Report): SshDeclaration {
+function fromObject(object: ObjectExpression, report: DiagnosticCallback): SshDeclaration {
   const settings = new Map<string, Expression>();
   for (const { key, value } of object.items) {
     const name = literalKey(key)!;
@@ -96,7 +96,7 @@ function fromObject(object: ObjectExpression, report: Report): SshDeclaration {
   return { form: "block", range: object, settings };
 }
 
-function checkJumpPath(settings: ReadonlyMap<string, Expression>, report: Report): void {
+function checkJumpPath(settings: ReadonlyMap<string, Expression>, report: DiagnosticCallback): void {
   const entries = toValidatorEntries(settings);
   checkOneJumpPath(entries, report);
   warnOfRepeatedJumpHosts(entries, report);

@@ -2,17 +2,17 @@
  * @module Reads a `step` block.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { checkAttempts, checkBoolean, checkDuration } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
-import type { Retries } from "../model.ts";
+import type { RetrySettings } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";
 import { taskKeywordAdvice } from "./ansible-keywords.ts";
-import { type BodyRules, readBody, readSingleBlock } from "./body-reader.ts";
+import { type BlockBodySchema, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";
-import type { KindRegistry, Notification, StepDeclaration } from "./declaration.ts";
+import type { HandlerNotification, KindRegistry, StepDeclaration } from "./declaration.ts";
 import { declareKind } from "./kind.ts";
 import { readNameLabel } from "./labels.ts";
 import { readReferenceList } from "./reference-list.ts";
@@ -36,7 +36,11 @@ const retrySettings = ["attempts", "interval"];
 const blockTypes = ["ssh", "drift", "retries", "lifecycle"];
 
 /** Reads a `step` block. Returns undefined if the block has no valid name. */
-export function declareStep(block: Block, kinds: KindRegistry, report: Report): StepDeclaration | undefined {
+export function declareStep(
+  block: Block,
+  kinds: KindRegistry,
+  report: DiagnosticCallback,
+): StepDeclaration | undefined {
   const name = readNameLabel(block, "step", report);
   if (name === undefined) return undefined;
   const { attributes, blocks } = readBody(block.body, createStepRules(kinds), report);
@@ -76,7 +80,7 @@ export function declareStep(block: Block, kinds: KindRegistry, report: Report): 
   };
 }
 
-function createStepRules(kinds: KindRegistry): BodyRules {
+function createStepRules(kinds: KindRegistry): BlockBodySchema {
   const stepKinds = [...kinds.values()].filter((kind) => kind.role === "step").map((kind) => kind.name);
   const settings = new Map<string, string>();
   for (const kind of kinds.values()) {
@@ -101,7 +105,7 @@ function createStepRules(kinds: KindRegistry): BodyRules {
 }
 
 /** Reads `run_once`, which must be a literal because it determines which instances exist. */
-export function readRunOnce(attribute: Attribute | undefined, report: Report): boolean {
+export function readRunOnce(attribute: Attribute | undefined, report: DiagnosticCallback): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
@@ -118,7 +122,7 @@ export function readRunOnce(attribute: Attribute | undefined, report: Report): b
   return false;
 }
 
-function declareRetries(block: Block, report: Report): Retries {
+function declareRetries(block: Block, report: DiagnosticCallback): RetrySettings {
   const { attributes } = readBody(
     block.body,
     { where: "retries", attributes: retrySettings, nullable: retrySettings, blocks: [] },
@@ -131,7 +135,10 @@ function declareRetries(block: Block, report: Report): Retries {
 }
 
 /** Reads a `notify` argument, and returns one notification for each distinct handler. */
-export function readNotifications(notify: Attribute, report: Report): readonly Notification[] {
+export function readNotifications(
+  notify: Attribute,
+  report: DiagnosticCallback,
+): readonly HandlerNotification[] {
   const { expression } = notify;
   if (expression.kind !== "tuple") {
     report(
@@ -145,7 +152,7 @@ export function readNotifications(notify: Attribute, report: Report): readonly N
     const intended = readHandlerName(expression);
     return intended === undefined ? [] : [{ handler: intended, range: expression, duplicates: [] }];
   }
-  const found = new Map<string, Notification>();
+  const found = new Map<string, HandlerNotification>();
   for (const item of expression.items) {
     const handler = readHandlerName(item);
     if (handler === undefined) {

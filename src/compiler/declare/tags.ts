@@ -1,6 +1,6 @@
 /** @module Reads `tags`, which the `-tags` and `-skip-tags` options use to select steps. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
@@ -8,7 +8,7 @@ import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** Returns the distinct tags of a step or module. Invalid tags are reported and omitted. */
-export function declareTags(attribute: Attribute | undefined, report: Report): readonly string[] {
+export function declareTags(attribute: Attribute | undefined, report: DiagnosticCallback): readonly string[] {
   if (attribute === undefined || isInvalidExpression(attribute.expression)) return [];
   const fail = (code: string, summary: string, detail: string, range: Expression): readonly string[] => {
     report(errorDiagnostic(code, summary, detail, { range }));

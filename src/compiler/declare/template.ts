@@ -1,6 +1,6 @@
 /** @module Converts a step's `template` block to an equivalent `file` block that calls `templatefile`. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/index.ts";
@@ -8,7 +8,7 @@ import { checkSettings } from "../check/settings.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 
-export function convertTemplateToFile(block: Block, report: Report): Block {
+export function convertTemplateToFile(block: Block, report: DiagnosticCallback): Block {
   const body = checkSettings(
     block.body,
     templateStep.schema,
@@ -32,7 +32,7 @@ export function convertTemplateToFile(block: Block, report: Report): Block {
   return { ...block, body: { ...body, items } };
 }
 
-function isSecret(attribute: Attribute | undefined, report: Report): boolean {
+function isSecret(attribute: Attribute | undefined, report: DiagnosticCallback): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
   if (expression.kind === "keyword") return expression.value === true;

@@ -1,17 +1,17 @@
 /** @module Reads `locals` and `output` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import type { NamedExpression, Output } from "../model.ts";
+import type { NamedExpression, OutputBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition, requireArgument } from "./conditions.ts";
 import { checkNoLabels, readIdentifierLabel } from "./labels.ts";
 import { readLiteralBoolean, readLiteralString } from "./literal-arguments.ts";
 import { readDependencyAddresses } from "./resource.ts";
 
-export function declareLocals(block: Block, report: Report): readonly NamedExpression[] {
+export function declareLocals(block: Block, report: DiagnosticCallback): readonly NamedExpression[] {
   checkNoLabels(block, report);
   const locals: NamedExpression[] = [];
   for (const item of block.body.items) {
@@ -39,7 +39,7 @@ const outputRules = {
   blocks: ["precondition"],
 };
 
-export function declareOutput(block: Block, report: Report): Output | undefined {
+export function declareOutput(block: Block, report: DiagnosticCallback): OutputBlock | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const content = readBody(block.body, outputRules, report);

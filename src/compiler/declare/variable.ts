@@ -1,12 +1,12 @@
 /** @module Reads `variable` blocks. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import type { Condition, Variable } from "../model.ts";
+import type { CustomCondition, VariableBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
 import { readIdentifierLabel } from "./labels.ts";
@@ -18,7 +18,7 @@ const variableRules = {
   blocks: ["validation"],
 };
 
-export function declareVariable(block: Block, report: Report): Variable | undefined {
+export function declareVariable(block: Block, report: DiagnosticCallback): VariableBlock | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const { attributes, blocks } = readBody(block.body, variableRules, report);
@@ -40,7 +40,11 @@ export function declareVariable(block: Block, report: Report): Variable | undefi
   };
 }
 
-function declareValidation(block: Block, variable: string, report: Report): Condition | undefined {
+function declareValidation(
+  block: Block,
+  variable: string,
+  report: DiagnosticCallback,
+): CustomCondition | undefined {
   const declared = declareCondition(block, "a validation block", report);
   if (declared !== undefined && !refersTo(variable, declared.condition)) {
     report(
@@ -88,7 +92,7 @@ const reservedNameError = (name: string, range: SourceRange) =>
   );
 
 /** Reports references and function calls in a variable's default value, which must be a constant. */
-function checkDefault(written: Expression, report: Report): void {
+function checkDefault(written: Expression, report: DiagnosticCallback): void {
   const fail = (code: string, summary: string, range: SourceRange): void =>
     report(
       errorDiagnostic(

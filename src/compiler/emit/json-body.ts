@@ -3,7 +3,7 @@
  *
  * Source: HCL JSON Syntax Specification, "Structural Elements"; OpenTofu's "JSON Configuration Syntax".
  */
-import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { getAttributeForm } from "../json/attribute-form.ts";
 import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
@@ -46,7 +46,7 @@ export function blockToJson(block: Block, origin?: string): Json<number> {
   return { ...comment, ...bodyToJson(block.body, block.type) };
 }
 
-function bodyToJson(body: Body, type: string): { readonly [name: string]: Json<number> } {
+function bodyToJson(body: HclBody, type: string): { readonly [name: string]: Json<number> } {
   const members: Record<string, Json<number>> = {};
   const blocks = new BlockTree();
   for (const item of body.items) {

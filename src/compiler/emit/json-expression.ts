@@ -5,7 +5,7 @@
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
 import { printExpression } from "../../lang/hcl/print/print.ts";
-import type { Expression, ObjectExpression, Template, TemplatePart } from "../../lang/hcl/tree.ts";
+import type { Expression, ObjectExpression, TemplateExpression, TemplatePart } from "../../lang/hcl/tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
@@ -88,7 +88,7 @@ const escapeSequences = (text: string): string =>
 /**
  * Formats a template without quotes, as the JSON syntax requires. The parser has already applied the `~` strip markers.
  */
-function formatTemplate({ parts }: Template): string {
+function formatTemplate({ parts }: TemplateExpression): string {
   return joinParts(parts);
 }
 

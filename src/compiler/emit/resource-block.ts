@@ -1,7 +1,15 @@
 /** @module Converts compiled resources, module calls, values and moves to HCL blocks for output. */
-import type { Attribute, Block, Body, Expression, Label } from "../../lang/hcl/tree.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
-import type { Address, ModuleCall, Moved, NamedExpression, Output, Resource, Variable } from "../model.ts";
+import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/tree.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
+import type {
+  ModuleCall,
+  MovedBlock,
+  NamedExpression,
+  OutputBlock,
+  Resource,
+  ResourceOrModuleAddress,
+  VariableBlock,
+} from "../model.ts";
 import { toCompiledSource } from "../source/module-source.ts";
 
 /** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
@@ -32,7 +40,7 @@ export function moduleBlock({ name, source, member, forEach, inputs, dependsOn, 
   return withLabels(build.block("module", items), [name]);
 }
 
-function buildDependsOn(addresses: readonly string[], build: Builder): readonly Attribute[] {
+function buildDependsOn(addresses: readonly string[], build: SyntaxNodeBuilder): readonly Attribute[] {
   const references = addresses.map((address) => {
     const [root = "", ...rest] = address.split(".");
     return build.path(root, ...rest);
@@ -41,7 +49,7 @@ function buildDependsOn(addresses: readonly string[], build: Builder): readonly 
 }
 
 /** Builds the block for a generated variable or output. */
-export function valueBlock(value: Variable | Output): Block {
+export function valueBlock(value: VariableBlock | OutputBlock): Block {
   const build = buildAt(value.range);
   const description = build.attribute("description", build.string(value.description));
   const block =
@@ -61,9 +69,9 @@ export const localsBlock = (local: NamedExpression): Block => {
 };
 
 /** Builds a `moved` block. */
-export function movedBlock({ from, to, range }: Moved): Block {
+export function movedBlock({ from, to, range }: MovedBlock): Block {
   const build = buildAt(range);
-  const reference = ({ modules, resource }: Address): Expression => {
+  const reference = ({ modules, resource }: ResourceOrModuleAddress): Expression => {
     const parts = [...modules.map((step) => ({ type: "module", ...step })), ...(resource ? [resource] : [])];
     return parts.reduce<Expression | undefined>((outer, { type, name, key }) => {
       const whole = build.attributeOf(outer ? build.attributeOf(outer, type) : build.path(type), name);
@@ -78,11 +86,11 @@ export function movedBlock({ from, to, range }: Moved): Block {
 
 function withLabels(block: Block, labels: readonly string[]): Block {
   const { file, start, end } = block;
-  return { ...block, labels: labels.map((value): Label => ({ value, quoted: true, file, start, end })) };
+  return { ...block, labels: labels.map((value): BlockLabel => ({ value, quoted: true, file, start, end })) };
 }
 
 /** Wraps a single block in a body so that it can be printed. */
-export const wrapInBody = (block: Block): Body => ({
+export const wrapInBody = (block: Block): HclBody => ({
   items: [block],
   file: block.file,
   start: block.start,

@@ -5,7 +5,7 @@
 import { relative } from "node:path";
 import type { Configuration } from "../model.ts";
 
-export interface DirectoryOutputs {
+export interface DirectoryGeneratedFiles {
   /**
    * The path relative to the root module, such as `modules/web` or `../shared`. It is empty for the root module itself.
    */
@@ -25,7 +25,7 @@ export interface DirectoryOutputs {
 export const emitTree = (
   configuration: Configuration,
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
-): readonly DirectoryOutputs[] =>
+): readonly DirectoryGeneratedFiles[] =>
   collectConfigurations(configuration).map((one) => ({
     directory: relative(configuration.directory, one.directory),
     outputs: emit(one),

@@ -2,7 +2,7 @@
  * @module Reads the names, addresses and settings of a circuit's hosts from their expressions, without evaluating them.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import {
@@ -26,13 +26,13 @@ export interface HostDefinition {
 }
 
 /** Wraps `report` to add the host name to each diagnostic, if the host's key is a literal. */
-export function reportForHost(key: Expression, report: Report): Report {
+export function reportForHost(key: Expression, report: DiagnosticCallback): DiagnosticCallback {
   const host = literalKey(key);
   return host === undefined ? report : (diagnostic) => report({ ...diagnostic, host });
 }
 
 /** Validates and reads a host that is written as an address or as an object literal. */
-export function readHost(value: Expression, report: Report): HostDefinition {
+export function readHost(value: Expression, report: DiagnosticCallback): HostDefinition {
   if (value.kind === "parentheses") return readHost(value.inner, report);
   if (value.kind === "object") return readHostObject(value, report);
   checkHost(toValidatorInput(value), report);
@@ -40,7 +40,7 @@ export function readHost(value: Expression, report: Report): HostDefinition {
 }
 
 /** Validates and reads a host that is written as an object. All keys of the object must be literals. */
-export function readHostObject(value: ObjectExpression, report: Report): HostDefinition {
+export function readHostObject(value: ObjectExpression, report: DiagnosticCallback): HostDefinition {
   checkHost(toValidatorInput(value), report);
   const written = new Map(value.items.map((item) => [literalKey(item.key)!, item.value]));
   const settings = new Map([...written].filter(([name]) => sharedSshSettings.includes(name)));
@@ -53,7 +53,7 @@ export function readHostObject(value: ObjectExpression, report: Report): HostDef
 }
 
 /** Reports literal host names that are null, invalid or duplicated. */
-export function checkHostNames(hosts: ObjectExpression, report: Report): void {
+export function checkHostNames(hosts: ObjectExpression, report: DiagnosticCallback): void {
   const seen = new Set<string>();
   for (const { key } of hosts.items) {
     const name = literalKey(key);

@@ -5,7 +5,7 @@
  * parts. Otherwise the generated expression uses `try` to handle each possible form.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   hostNamePattern,
@@ -13,9 +13,9 @@ import {
   secretSettings,
   sharedSshSettings,
 } from "../../host/login/index.ts";
-import type { Expression, For, ObjectExpression } from "../../lang/hcl/tree.ts";
+import type { Expression, ForExpression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import {
   checkHostNames,
@@ -24,7 +24,7 @@ import {
   readHostObject,
   reportForHost,
 } from "./host-definition.ts";
-import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./infer-shape.ts";
+import { inferElementShape, inferForValueShape, inferShape, type VariablesAndLocals } from "./infer-shape.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
@@ -48,7 +48,11 @@ export interface NormalisedHosts {
 /**
  * Rewrites a `hosts` expression so that every host is an object with the same attributes, and reports invalid hosts.
  */
-export function normaliseHosts(hosts: Expression, values: NamedValues, report: Report): NormalisedHosts {
+export function normaliseHosts(
+  hosts: Expression,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
+): NormalisedHosts {
   if (hosts.kind === "parentheses") return normaliseHosts(hosts.inner, values, report);
   if (hosts.kind === "object") checkHostNames(hosts, report);
   return (
@@ -64,8 +68,8 @@ export function normaliseHosts(hosts: Expression, values: NamedValues, report: R
  */
 function normaliseObjectLiteral(
   hosts: Expression,
-  values: NamedValues,
-  report: Report,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
 ): NormalisedHosts | undefined {
   if (hosts.kind !== "object") return undefined;
   const isPlain = (value: Expression) => hasPlainShape(value, inferShape(value, values));
@@ -101,14 +105,14 @@ function normaliseObjectLiteral(
 /** Normalises hosts of the form `{ for k, v in x : k => { address = … } }`. Returns undefined for other expressions. */
 function normaliseForExpression(
   hosts: Expression,
-  values: NamedValues,
-  report: Report,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
 ): NormalisedHosts | undefined {
   if (hosts.kind !== "for" || hosts.key === undefined || hosts.grouped) return undefined;
   if (!hasPlainShape(hosts.value, inferForValueShape(hosts, values))) return undefined;
   const host = readHost(hosts.value, report);
   const settings = sharedSshSettings.filter((name) => host.settings.has(name));
-  const expression: For = {
+  const expression: ForExpression = {
     ...hosts,
     key: buildValidatedName(hosts.key),
     value: buildHostObject(hosts.key, host, settings, host.groups !== undefined),
@@ -162,7 +166,7 @@ function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined)
   };
 }
 
-function buildAddress(host: Expression, shape: ValueShape | undefined, build: Builder): Expression {
+function buildAddress(host: Expression, shape: ValueShape | undefined, build: SyntaxNodeBuilder): Expression {
   const own = build.attributeOf(host, "address");
   if (shape === undefined) return build.call("try", own, build.call("tostring", host));
   if (shape.attributes.size === 0) return host;
@@ -269,7 +273,7 @@ function buildValidatedName(name: Expression): Expression {
 }
 
 /** Reports names in a `hosts` expression that are available only in steps and handlers, such as `host` and `each`. */
-export function checkHostsScope(hosts: Expression, report: Report): void {
+export function checkHostsScope(hosts: Expression, report: DiagnosticCallback): void {
   const roots = new Set(["each", "host", "step", "handler", "circuit"]);
   visitExpression(hosts, (node, bound) => {
     if (node.kind !== "variable" || bound.has(node.name) || !roots.has(node.name)) return;

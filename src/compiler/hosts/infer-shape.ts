@@ -2,38 +2,38 @@
  * @module Infers the shapes of host and login values at compile time: whether they are strings or objects, and which
  * attributes the objects may have. This keeps the compiled output short and omits secrets that cannot be set.
  */
-import type { Expression, For } from "../../lang/hcl/tree.ts";
+import type { Expression, ForExpression } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
-import type { Variable } from "../model.ts";
+import type { VariableBlock } from "../model.ts";
 import { isKnownString, literalKey } from "./literal.ts";
 import { memoiseLocalAnalysis } from "./local-analysis.ts";
 import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
 /** The input variables and local values that static analysis can follow references to. */
-export interface NamedValues {
+export interface VariablesAndLocals {
   readonly variables: ReadonlyMap<
     string,
-    Pick<Variable, "sensitive" | "type"> & Partial<Pick<Variable, "default">>
+    Pick<VariableBlock, "sensitive" | "type"> & Partial<Pick<VariableBlock, "default">>
   >;
   readonly locals: LocalValues;
 }
 
-interface InferenceContext extends Pick<NamedValues, "variables"> {
+interface ShapeInferenceContext extends Pick<VariablesAndLocals, "variables"> {
   readonly shapeOfLocal: (name: string) => ValueShape | undefined;
   /** Infers whether the elements of a map in `locals` are strings or objects, and which attributes they have. */
   readonly elementsOfLocal: (name: string) => ValueShape | undefined;
   /** The inferred structure (string or object) of each `for` variable that is in scope, keyed by name. */
-  readonly bound: ReadonlyMap<string, BoundValue>;
+  readonly bound: ReadonlyMap<string, InferredLoopVariable>;
 }
 
 /**
  * The inferred value of a `for` variable. It is `"instance"` for an instance of another provider's resource, and
  * undefined if nothing can be inferred.
  */
-type BoundValue = ValueShape | "instance" | undefined;
+type InferredLoopVariable = ValueShape | "instance" | undefined;
 
-function createContext({ variables, locals }: NamedValues): InferenceContext {
-  const context: InferenceContext = {
+function createContext({ variables, locals }: VariablesAndLocals): ShapeInferenceContext {
+  const context: ShapeInferenceContext = {
     variables,
     shapeOfLocal: memoiseLocalAnalysis(locals, (local) => inferValueShape(local, context), undefined),
     elementsOfLocal: memoiseLocalAnalysis(locals, (local) => inferMapShape(local, context), undefined),
@@ -46,18 +46,23 @@ function createContext({ variables, locals }: NamedValues): InferenceContext {
  * Infers whether an expression is a string or an object, and which attributes it may have. Returns undefined if this
  * cannot be determined at compile time.
  */
-export const inferShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
+export const inferShape = (expression: Expression, values: VariablesAndLocals): ValueShape | undefined =>
   inferValueShape(expression, createContext(values));
 
 /**
  * Infers whether the elements of a map are strings or objects, and which attributes they may have. Returns undefined if
  * this cannot be determined at compile time.
  */
-export const inferElementShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
-  inferMapShape(expression, createContext(values));
+export const inferElementShape = (
+  expression: Expression,
+  values: VariablesAndLocals,
+): ValueShape | undefined => inferMapShape(expression, createContext(values));
 
 /** Infers whether a `for` expression produces strings or objects, and which attributes they may have. */
-export const inferForValueShape = (expression: For, values: NamedValues): ValueShape | undefined =>
+export const inferForValueShape = (
+  expression: ForExpression,
+  values: VariablesAndLocals,
+): ValueShape | undefined =>
   inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
 
 const stringShape: ValueShape = { mayBeString: true, attributes: new Set() };
@@ -79,7 +84,7 @@ const stringFunctions: readonly string[] = [
   "upper",
 ];
 
-function inferValueShape(expression: Expression, context: InferenceContext): ValueShape | undefined {
+function inferValueShape(expression: Expression, context: ShapeInferenceContext): ValueShape | undefined {
   if (isKnownString(expression) || isOtherProviderAttribute(expression, context)) return stringShape;
   switch (expression.kind) {
     case "parentheses":
@@ -112,7 +117,7 @@ function inferValueShape(expression: Expression, context: InferenceContext): Val
   }
 }
 
-function inferMapShape(expression: Expression, context: InferenceContext): ValueShape | undefined {
+function inferMapShape(expression: Expression, context: ShapeInferenceContext): ValueShape | undefined {
   switch (expression.kind) {
     case "parentheses":
       return inferMapShape(expression.inner, context);
@@ -138,7 +143,7 @@ function inferMapShape(expression: Expression, context: InferenceContext): Value
 
 function inferCallShape(
   call: Expression & { readonly kind: "call" },
-  context: InferenceContext,
+  context: ShapeInferenceContext,
 ): ValueShape | undefined {
   const [first, second] = call.args;
   if (call.name === "merge" && !call.expandFinal)
@@ -153,7 +158,7 @@ function inferCallShape(
 /** Infers the shape of `var.NAME` from its type constraint, and of `local.NAME` from its expression. */
 function inferNamedValueShape(
   { object, name }: Expression & { readonly kind: "attributeAccess" },
-  context: InferenceContext,
+  context: ShapeInferenceContext,
   ofType: (type: Expression) => ValueShape | undefined,
   ofLocal: (name: string) => ValueShape | undefined,
 ): ValueShape | undefined {
@@ -166,10 +171,10 @@ function inferNamedValueShape(
 }
 
 function bindForVariables(
-  { collection, keyName, valueName }: For,
-  context: InferenceContext,
-): InferenceContext {
-  const element: BoundValue = isOtherProviderResource(collection)
+  { collection, keyName, valueName }: ForExpression,
+  context: ShapeInferenceContext,
+): ShapeInferenceContext {
+  const element: InferredLoopVariable = isOtherProviderResource(collection)
     ? "instance"
     : inferMapShape(collection, context);
   const bound = new Map(context.bound).set(valueName, element);
@@ -181,7 +186,7 @@ function bindForVariables(
  * `aws_instance.web[0].public_ip` or `i.public_ip`. Such a value is assumed to be an address, because host objects are
  * normally written as `{ address = … }`.
  */
-function isOtherProviderAttribute(expression: Expression, { bound }: InferenceContext): boolean {
+function isOtherProviderAttribute(expression: Expression, { bound }: ShapeInferenceContext): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;
   if (object.kind === "variable") return bound.get(object.name) === "instance";

@@ -13,14 +13,14 @@ import {
 } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalJumpHosts } from "../declare/bastions.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 
 /**
  * The value of an SSH setting at one precedence level: the step or handler, the host, the circuit or the calling
  * circuit.
  */
-export interface SettingCandidate {
+export interface SshSettingCandidate {
   readonly expression: Expression;
   /** Whether the value is known to be non-null, so that values with lower precedence can be ignored. */
   readonly nonNull: boolean;
@@ -34,7 +34,7 @@ export interface SettingCandidate {
  * The `proxy_jump`, `proxy_command` and `bastion` settings at one precedence level, such as the step or the circuit.
  * Lists of levels start with the highest precedence.
  */
-export type JumpPathLevel = Readonly<Partial<Record<JumpPathSetting, SettingCandidate>>>;
+export type ProxySettingsLevel = Readonly<Partial<Record<JumpPathSetting, SshSettingCandidate>>>;
 
 /** The jump hosts of a login. */
 export interface JumpHosts {
@@ -49,20 +49,20 @@ export interface JumpHosts {
  * Returns the precedence levels (step, host, circuit) whose proxy settings may take effect. A value that is known to be
  * non-null overrides all lower levels, so they are dropped.
  */
-export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
+export function selectRelevantLevels(levels: readonly ProxySettingsLevel[]): readonly ProxySettingsLevel[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
   const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.nonNull));
   return end === -1 ? nonEmpty : nonEmpty.slice(0, end + 1);
 }
 
-const listSetSettings = (level: JumpPathLevel): readonly JumpPathSetting[] =>
+const listSetSettings = (level: ProxySettingsLevel): readonly JumpPathSetting[] =>
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
 /**
  * Checks whether different proxy settings compete, such as `proxy_jump` on a host and `bastion` on its circuit. In that
  * case, the effective setting is known only after evaluation.
  */
-export const hasMixedJumpPaths = (levels: readonly JumpPathLevel[]): boolean =>
+export const hasMixedJumpPaths = (levels: readonly ProxySettingsLevel[]): boolean =>
   levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
 
 /**
@@ -71,15 +71,18 @@ export const hasMixedJumpPaths = (levels: readonly JumpPathLevel[]): boolean =>
  */
 export function buildMixedSetting(
   name: JumpPathSetting,
-  levels: readonly JumpPathLevel[],
-  build: Builder,
+  levels: readonly ProxySettingsLevel[],
+  build: SyntaxNodeBuilder,
 ): Expression | undefined {
   if (levels.every((level) => level[name] === undefined)) return undefined;
   return buildInnermostValue(name, levels, build.nullValue(), build);
 }
 
 /** Returns the effective jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
-export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builder): JumpHosts | undefined {
+export function resolveJumpHosts(
+  levels: readonly ProxySettingsLevel[],
+  build: SyntaxNodeBuilder,
+): JumpHosts | undefined {
   const candidates = levels.flatMap((level) => level.bastion ?? []);
   const [only, second] = candidates;
   if (only === undefined) return undefined;
@@ -99,9 +102,9 @@ export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builde
 
 function buildInnermostValue(
   name: JumpPathSetting,
-  levels: readonly JumpPathLevel[],
+  levels: readonly ProxySettingsLevel[],
   otherwise: Expression,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): Expression {
   const isCertain = levels.at(-1)?.[name]?.nonNull ?? false;
   const probed = buildProbes(name, levels, otherwise, build);
@@ -118,9 +121,9 @@ function buildInnermostValue(
  */
 function buildProbes(
   name: JumpPathSetting,
-  levels: readonly JumpPathLevel[],
+  levels: readonly ProxySettingsLevel[],
   otherwise: Expression,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): readonly Expression[] {
   return levels.flatMap((level, depth) => {
     const own = level[name];
@@ -135,8 +138,8 @@ function buildProbes(
 
 const buildProbe = (
   name: JumpPathSetting,
-  { expression, nonNull }: SettingCandidate,
-  build: Builder,
+  { expression, nonNull }: SshSettingCandidate,
+  build: SyntaxNodeBuilder,
 ): Expression =>
   nonNull
     ? expression
@@ -145,7 +148,10 @@ const buildProbe = (
       : build.call("coalesce", expression);
 
 /** Builds the `bastion` blocks of a resource. Secrets are omitted because resource settings are stored in the state. */
-export function buildBastionBlocks({ jumpHosts, list, names }: JumpHosts, build: Builder): readonly Block[] {
+export function buildBastionBlocks(
+  { jumpHosts, list, names }: JumpHosts,
+  build: SyntaxNodeBuilder,
+): readonly Block[] {
   const settings = listNonSecretSettings(names);
   if (jumpHosts === undefined) return [buildDynamicBastion(list, settings, build)];
   return jumpHosts.map((jumpHost) => {
@@ -159,7 +165,7 @@ export function buildBastionBlocks({ jumpHosts, list, names }: JumpHosts, build:
 }
 
 /** Builds the jump hosts as a list of objects without secrets, for passing to a module. */
-export const buildBastionList = ({ list, names }: JumpHosts, build: Builder): Expression =>
+export const buildBastionList = ({ list, names }: JumpHosts, build: SyntaxNodeBuilder): Expression =>
   build.forTuple({
     valueName: "hop",
     collection: list,
@@ -176,7 +182,7 @@ export const buildBastionList = ({ list, names }: JumpHosts, build: Builder): Ex
 const listNonSecretSettings = (names: ReadonlySet<string>): readonly string[] =>
   jumpHostSettingNames.filter((name) => names.has(name) && !jumpHostSecrets.includes(name));
 
-function buildJumpHostSetting(jumpHost: Expression, name: string, build: Builder): Expression {
+function buildJumpHostSetting(jumpHost: Expression, name: string, build: SyntaxNodeBuilder): Expression {
   const value = build.attributeOf(jumpHost, name);
   return name === "address" ? value : build.call("try", value, build.nullValue());
 }
@@ -185,7 +191,7 @@ const getObjectEntries = (jumpHost: Expression): readonly (readonly [string, Exp
   jumpHost.kind === "object" ? jumpHost.items.map(({ key, value }) => [literalKey(key)!, value]) : [];
 
 /** Builds a `dynamic "bastion"` block for a list of jump hosts whose length is known only after evaluation. */
-function buildDynamicBastion(list: Expression, settings: readonly string[], build: Builder): Block {
+function buildDynamicBastion(list: Expression, settings: readonly string[], build: SyntaxNodeBuilder): Block {
   const jumpHost = build.path("bastion", "value");
   const items = settings.map((name) => build.attribute(name, buildJumpHostSetting(jumpHost, name, build)));
   const block = build.block("dynamic", [build.attribute("for_each", list), build.block("content", items)]);
@@ -199,7 +205,7 @@ function buildDynamicBastion(list: Expression, settings: readonly string[], buil
  */
 export function buildJumpHostSecretMaps(
   { jumpHosts, list, names }: JumpHosts,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): readonly Expression[] {
   const secrets = jumpHostSecrets.filter((name) => names.has(name));
   if (jumpHosts === undefined) return secrets.map((name) => buildSecretsByIndex(name, list, build));
@@ -214,7 +220,7 @@ export function buildJumpHostSecretMaps(
 /**
  * Builds an expression such as `{ for index, hop in list : "bastion/${index}/password" => try(hop.password, null) }`.
  */
-function buildSecretsByIndex(name: string, list: Expression, build: Builder): Expression {
+function buildSecretsByIndex(name: string, list: Expression, build: SyntaxNodeBuilder): Expression {
   const [before, after] = jumpHostSecretName(0, name).split("0");
   return build.forObject({
     keyName: "index",

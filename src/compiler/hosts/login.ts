@@ -6,7 +6,7 @@
  * default applies.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   isJumpPathSetting,
@@ -17,9 +17,9 @@ import {
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { findJumpHostSettings } from "../declare/bastions.ts";
 import type { SshDeclaration } from "../declare/declaration.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
-import { createCircuitScope, type Scope } from "../lower/scope.ts";
+import { type CircuitNameScope, createCircuitScope } from "../lower/scope.ts";
 import type { NormalisedHosts } from "./hosts.ts";
 import {
   buildBastionBlocks,
@@ -27,31 +27,31 @@ import {
   buildMixedSetting,
   hasMixedJumpPaths,
   type JumpHosts,
-  type JumpPathLevel,
+  type ProxySettingsLevel,
   resolveJumpHosts,
-  type SettingCandidate,
+  type SshSettingCandidate,
   selectRelevantLevels,
 } from "./jump-path.ts";
 import { isNeverNull, isNullLiteral } from "./literal.ts";
 
 /** The sources of SSH settings in order of precedence: the step or handler, then the host, then the circuit. */
-export interface LoginSources {
+export interface SshSettingSources {
   readonly member: SshDeclaration | undefined;
   /** The target host, or undefined when building settings that are shared by all hosts. */
-  readonly host: LoginTarget | undefined;
+  readonly host: LoginTargetHost | undefined;
   readonly circuit: SshDeclaration | undefined;
 }
 
 /** The target host of a login. */
-export interface LoginTarget {
-  readonly address: (build: Builder) => Expression;
+export interface LoginTargetHost {
+  readonly address: (build: SyntaxNodeBuilder) => Expression;
   /** Returns the host's own value for a login setting, or undefined if the host does not set it. */
-  readonly setting: (name: string, build: Builder) => SettingCandidate | undefined;
+  readonly setting: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate | undefined;
   /**
    * Returns the value that a module inherits from its calling circuit. The name is either a non-secret SSH setting or
    * `login`, which identifies the caller's secrets. Absent outside modules.
    */
-  readonly inheritedSetting?: (name: string, build: Builder) => SettingCandidate;
+  readonly inheritedSetting?: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate;
 }
 
 /**
@@ -63,11 +63,11 @@ export interface LoginTarget {
  *   settings.
  */
 export function buildLoginBlock(
-  sources: LoginSources,
+  sources: SshSettingSources,
   entry: Expression | undefined,
-  scope: Scope,
+  scope: CircuitNameScope,
   origin: SourceRange,
-  report: Report,
+  report: DiagnosticCallback,
 ): Block {
   const build = buildAt(origin);
   const address = sources.host?.address(build) ?? build.nullValue();
@@ -80,10 +80,10 @@ export function buildLoginBlock(
 
 /** Builds a circuit's login as an object without the address, for passing to a module. */
 export function buildLoginObject(
-  sources: LoginSources,
+  sources: SshSettingSources,
   entry: Expression | undefined,
-  scope: Scope,
-  build: Builder,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
 ): Expression {
   const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, () => undefined);
   return build.object({ ...settings, ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }) });
@@ -91,11 +91,11 @@ export function buildLoginObject(
 
 /** Resolves the settings and jump hosts of a login that are not secret and may therefore be stored in the state. */
 function resolveNonSecretLogin(
-  sources: LoginSources,
+  sources: SshSettingSources,
   entry: Expression | undefined,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ) {
   const settings: Record<string, Expression> = {};
   const levels = selectRelevantLevels(collectJumpPathLevels(sources, scope, build, report));
@@ -116,14 +116,14 @@ function resolveNonSecretLogin(
 
 const collectCandidates = (
   name: JumpPathSetting,
-  levels: readonly JumpPathLevel[],
-): readonly SettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
+  levels: readonly ProxySettingsLevel[],
+): readonly SshSettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
 
 /** Returns the jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
 export function resolveLoginJumpHosts(
-  sources: LoginSources,
-  scope: Scope,
-  build: Builder,
+  sources: SshSettingSources,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
 ): JumpHosts | undefined {
   // Ignore errors here, because they are reported when the resources are compiled.
   return resolveJumpHosts(
@@ -133,12 +133,12 @@ export function resolveLoginJumpHosts(
 }
 
 function collectJumpPathLevels(
-  { member, host, circuit }: LoginSources,
-  scope: Scope,
-  build: Builder,
-  report: Report,
-): readonly JumpPathLevel[] {
-  const level = (candidate: (name: JumpPathSetting) => SettingCandidate | undefined): JumpPathLevel =>
+  { member, host, circuit }: SshSettingSources,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
+): readonly ProxySettingsLevel[] {
+  const level = (candidate: (name: JumpPathSetting) => SshSettingCandidate | undefined): ProxySettingsLevel =>
     Object.fromEntries(
       jumpPathSettings.flatMap((name) => {
         const found = candidate(name);
@@ -159,10 +159,10 @@ function collectJumpPathLevels(
  */
 export function resolveLoginSetting(
   name: string,
-  { member, host, circuit }: LoginSources,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  { member, host, circuit }: SshSettingSources,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   const candidates = [
     getDeclaredSetting(member, name, scope, report),
@@ -177,7 +177,11 @@ export function resolveLoginSetting(
 }
 
 /** Reports invalid references in the login settings of a circuit. */
-export function checkCircuitLogin(ssh: SshDeclaration | undefined, scope: Scope, report: Report): void {
+export function checkCircuitLogin(
+  ssh: SshDeclaration | undefined,
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): void {
   if (ssh === undefined) return;
   const expressions =
     ssh.form === "object"
@@ -189,9 +193,9 @@ export function checkCircuitLogin(ssh: SshDeclaration | undefined, scope: Scope,
 function getDeclaredSetting(
   ssh: SshDeclaration | undefined,
   name: string,
-  scope: Scope,
-  report: Report,
-): SettingCandidate | undefined {
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): SshSettingCandidate | undefined {
   if (ssh === undefined) return undefined;
   if (ssh.form === "object") {
     const build = buildAt(ssh.object);
@@ -219,8 +223,8 @@ function getDeclaredSetting(
  */
 export const circuitHostTarget = (
   hosts: NormalisedHosts,
-  host: (build: Builder) => Expression,
-): LoginTarget => ({
+  host: (build: SyntaxNodeBuilder) => Expression,
+): LoginTargetHost => ({
   address: (build) => build.attributeOf(host(build), "address"),
   setting: (name, build) =>
     hosts.settings.has(name)
@@ -247,8 +251,8 @@ export const circuitHostTarget = (
  */
 export const externalHostTarget = (
   hosts: NormalisedHosts,
-  host: (build: Builder) => Expression,
-): LoginTarget => ({
+  host: (build: SyntaxNodeBuilder) => Expression,
+): LoginTargetHost => ({
   address: (build) => build.broken(),
   setting: () => undefined,
   ...(hosts.areInherited && {
@@ -268,7 +272,10 @@ export const externalHostTarget = (
  * Builds an expression that selects the first non-null value, or null if all values are null. Returns undefined if the
  * list is empty.
  */
-function buildFirstNonNull(candidates: readonly SettingCandidate[], build: Builder): Expression | undefined {
+function buildFirstNonNull(
+  candidates: readonly SshSettingCandidate[],
+  build: SyntaxNodeBuilder,
+): Expression | undefined {
   const end = candidates.findIndex((candidate) => candidate.nonNull);
   const relevant = end === -1 ? candidates : candidates.slice(0, end + 1);
   const [first, second] = relevant;

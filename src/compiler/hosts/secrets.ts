@@ -6,7 +6,7 @@
  * own secrets.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
@@ -28,16 +28,21 @@ import type {
   StepDeclaration,
 } from "../declare/declaration.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
-import { type Builder, buildAt } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import { createSecretScope, type Scope } from "../lower/scope.ts";
+import { type CircuitNameScope, createSecretScope } from "../lower/scope.ts";
 import { hostsLocalName } from "../names.ts";
 import type { NormalisedHosts } from "./hosts.ts";
 import { buildJumpHostSecretMaps } from "./jump-path.ts";
 import { isNullLiteral } from "./literal.ts";
-import { circuitHostTarget, type LoginSources, resolveLoginJumpHosts, resolveLoginSetting } from "./login.ts";
+import {
+  circuitHostTarget,
+  resolveLoginJumpHosts,
+  resolveLoginSetting,
+  type SshSettingSources,
+} from "./login.ts";
 
-type Member = StepDeclaration | HandlerDeclaration;
+type StepOrHandler = StepDeclaration | HandlerDeclaration;
 
 /** The `circuit_logins` entries that hold the login secrets of one circuit. */
 export interface CircuitSecrets {
@@ -49,30 +54,34 @@ export interface CircuitSecrets {
    * @param member the step or handler, or undefined for the circuit's own login, which facts and modules use
    */
   entry(
-    member: Member | undefined,
-    sources: LoginSources,
-    scope: Scope,
-    build: Builder,
+    member: StepOrHandler | undefined,
+    sources: SshSettingSources,
+    scope: CircuitNameScope,
+    build: SyntaxNodeBuilder,
   ): Expression | undefined;
   /**
    * Builds the name of the `circuit_logins` entry for a `run_on` target outside the circuit. Such a target must not
    * receive the secrets of an individual host.
    */
-  sharedEntry(sources: LoginSources, scope: Scope, build: Builder): Expression | undefined;
+  sharedEntry(
+    sources: SshSettingSources,
+    scope: CircuitNameScope,
+    build: SyntaxNodeBuilder,
+  ): Expression | undefined;
 }
 
-export interface SecretsContext {
+export interface LoginSecretsContext {
   readonly circuit: CircuitDeclaration;
   readonly hosts: NormalisedHosts;
   readonly locals: LocalValues;
   readonly isModule: boolean;
-  readonly report: Report;
+  readonly report: DiagnosticCallback;
 }
 
 /**
  * Determines which `circuit_logins` entries a circuit needs, and reports secrets that cannot be moved to the provider.
  */
-export function planSecrets(context: SecretsContext): CircuitSecrets {
+export function planSecrets(context: LoginSecretsContext): CircuitSecrets {
   const { circuit, isModule } = context;
   checkSecretExpressions(context);
   if (isModule || circuit.isCalled) {
@@ -91,7 +100,7 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
     (member) =>
       byHost && (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
   );
-  const own = new Set<Member>(members);
+  const own = new Set<StepOrHandler>(members);
   return {
     entries: [
       ...(inCircuit ? [buildCircuitEntry(context)] : []),
@@ -118,10 +127,10 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
  * contains a secret, the expression evaluates to a marker that the provider rejects.
  */
 function buildModuleEntryName(
-  sources: LoginSources,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  sources: SshSettingSources,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   const inheritedEntry = sources.host?.inheritedSetting?.("login", build).expression;
   const secrets = buildSecretsObject(sources, scope, build, report);
@@ -137,14 +146,14 @@ function buildModuleEntryName(
 const buildEntryName = (
   circuit: CircuitDeclaration,
   host: Expression,
-  member: Member | undefined,
-  build: Builder,
+  member: StepOrHandler | undefined,
+  build: SyntaxNodeBuilder,
 ): Expression =>
   build.template(
     ...entryNameSegments({ circuit: circuit.name, host, member: member && formatMemberKey(member) }),
   );
 
-const formatMemberKey = (member: Member): string =>
+const formatMemberKey = (member: StepOrHandler): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
 
 /**
@@ -152,9 +161,9 @@ const formatMemberKey = (member: Member): string =>
  * target may have SSH secrets.
  */
 function needsRunOnEntry(
-  member: Member,
+  member: StepOrHandler,
   circuitHasSecrets: boolean,
-  { circuit, hosts }: SecretsContext,
+  { circuit, hosts }: LoginSecretsContext,
 ): boolean {
   if (!("runOn" in member) || member.runOn === undefined) return false;
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
@@ -175,11 +184,11 @@ const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
     : findSecretExpressions(ssh).length > 0 ||
       jumpHostSecrets.some((name) => findJumpHostSettings(ssh?.settings.get("bastion")).has(name));
 
-const hostsMayHaveSecrets = ({ hosts }: SecretsContext): boolean =>
+const hostsMayHaveSecrets = ({ hosts }: LoginSecretsContext): boolean =>
   secretSettings.some((name) => hosts.settings.has(name)) ||
   jumpHostSecrets.some((name) => hosts.jumpHostSettings.has(name));
 
-const hostsDependOnProvider = ({ circuit, locals }: SecretsContext): boolean =>
+const hostsDependOnProvider = ({ circuit, locals }: LoginSecretsContext): boolean =>
   circuit.hosts !== undefined && dependsOnProvider(circuit.hosts, locals);
 
 const findSecretExpressions = (ssh: SshDeclaration | undefined): readonly Expression[] =>
@@ -207,7 +216,7 @@ function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
 }
 
 /** Builds the entry that all hosts of a circuit share, such as `{ web = { password = … } }`. */
-function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
+function buildCircuitEntry({ circuit, report }: LoginSecretsContext): Expression {
   const build = buildAt(circuit.ssh!.range);
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
   const sources = { member: undefined, host: undefined, circuit: circuit.ssh };
@@ -220,7 +229,10 @@ function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
  * Builds the `circuit_logins` entry for a step or handler whose SSH secrets are the same on every host, such as
  * `{ "web//NAME" = { password = … } }`.
  */
-function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): readonly Expression[] {
+function buildMemberEntry(
+  { circuit, report }: LoginSecretsContext,
+  member: StepOrHandler,
+): readonly Expression[] {
   if (member.ssh === undefined || !mayHaveSecrets(member.ssh) || hasPerHostSecrets(member.ssh)) return [];
   const build = buildAt(member.ssh.range);
   const scope = createSecretScope({ circuit, where: `"${member.name}"` }, false);
@@ -238,8 +250,8 @@ function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): 
  * a step or handler.
  */
 function buildHostEntries(
-  { circuit, hosts, report }: SecretsContext,
-  member: Member | undefined,
+  { circuit, hosts, report }: LoginSecretsContext,
+  member: StepOrHandler | undefined,
 ): Expression {
   const where = member === undefined ? "the circuit" : `"${member.name}"`;
   const ownKeys = member !== undefined && "forEach" in member && member.forEach !== undefined;
@@ -262,7 +274,12 @@ function buildHostEntries(
   });
 }
 
-function buildSecretsObject(sources: LoginSources, scope: Scope, build: Builder, report: Report): Expression {
+function buildSecretsObject(
+  sources: SshSettingSources,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
+): Expression {
   const found: Record<string, Expression> = {};
   for (const name of secretSettings) {
     const value = resolveLoginSetting(name, sources, scope, build, report);
@@ -275,7 +292,7 @@ function buildSecretsObject(sources: LoginSources, scope: Scope, build: Builder,
 }
 
 /** Merges maps into one object literal if they are all object literals, and into a `merge` call otherwise. */
-function mergeMaps(maps: readonly Expression[], build: Builder): Expression {
+function mergeMaps(maps: readonly Expression[], build: SyntaxNodeBuilder): Expression {
   const written = maps.filter((map) => map.kind === "object");
   if (written.length < maps.length) return build.call("merge", ...maps);
   return { ...build.object({}), items: written.flatMap(({ items }) => items) };
@@ -285,7 +302,7 @@ function mergeMaps(maps: readonly Expression[], build: Builder): Expression {
  * Reports SSH secrets that cannot be moved to the provider configuration. This applies to secrets inside a module, and
  * to secrets that would create a dependency cycle.
  */
-function checkSecretExpressions(context: SecretsContext): void {
+function checkSecretExpressions(context: LoginSecretsContext): void {
   const { circuit, hosts, locals, isModule, report } = context;
   const perHostSecrets = [
     ...(hasPerHostSecrets(circuit.ssh) ? findSecretExpressions(circuit.ssh) : []),

@@ -3,7 +3,7 @@
  * evaluating it.
  */
 
-import type { LoginInput, LoginInputEntry } from "../../host/login/index.ts";
+import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal.ts";
@@ -12,7 +12,7 @@ import { isNullLiteral, literalKey, literalString } from "./literal.ts";
  * Converts an expression to a value that the login validators accept. Parts that are not literals are marked as
  * unknown.
  */
-export function toValidatorInput(expression: Expression): LoginInput {
+export function toValidatorInput(expression: Expression): UnvalidatedLoginValue {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
   const description = describeLiteral(expression);
   const common = { description: description ?? "not known", isFromSource: true, range: expression };
@@ -40,7 +40,7 @@ const toValidatorEntry = (
   name: string | undefined,
   nameRange: Expression,
   value: Expression,
-): LoginInputEntry => ({
+): UnvalidatedLoginAttribute => ({
   name,
   nameRange,
   value: toValidatorInput(value),
@@ -49,5 +49,7 @@ const toValidatorEntry = (
 /**
  * Converts SSH settings to the input format of the login validators. Errors about a setting's name point to its value.
  */
-export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly LoginInputEntry[] =>
+export const toValidatorEntries = (
+  settings: ReadonlyMap<string, Expression>,
+): readonly UnvalidatedLoginAttribute[] =>
   [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

@@ -8,7 +8,7 @@
  * How a JSON string is interpreted: as expression source (`reference`), literal text (`static`) or a template
  * (`evaluated`).
  */
-export type AttributeForm = "reference" | "static" | "evaluated";
+export type JsonStringInterpretation = "reference" | "static" | "evaluated";
 
 /** The arguments that contain references or type constraints, keyed by block type. */
 const referenceArguments: Readonly<Record<string, readonly string[]>> = {
@@ -37,7 +37,7 @@ const staticArguments: Readonly<Record<string, readonly string[]>> = {
 const staticBlocks: readonly string[] = ["terraform", "tofu", "required_providers", "backend", "cloud"];
 
 /** Returns how JSON strings are interpreted in the named argument of a block type. */
-export function getAttributeForm(block: string, name: string): AttributeForm {
+export function getAttributeForm(block: string, name: string): JsonStringInterpretation {
   if (referenceArguments[block]?.includes(name)) return "reference";
   return staticBlocks.includes(block) || staticArguments[block]?.includes(name) ? "static" : "evaluated";
 }

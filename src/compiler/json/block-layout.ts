@@ -9,14 +9,14 @@ import type { JsonNode } from "./tree.ts";
  * A function that classifies a property of a JSON block body. It returns the number of labels for a nested block, or
  * undefined for an argument.
  */
-export type BlockLayout = (name: string, value: JsonNode) => number | undefined;
+export type BlockLabelCountLookup = (name: string, value: JsonNode) => number | undefined;
 
-const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLayout => {
+const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLabelCountLookup => {
   const known = new Map(Object.entries(types));
   return (name) => known.get(name);
 };
 
-export const topLevelLayout: BlockLayout = layoutFromLabelCounts({
+export const topLevelLayout: BlockLabelCountLookup = layoutFromLabelCounts({
   circuit: 1,
   variable: 1,
   locals: 0,
@@ -35,7 +35,7 @@ export const topLevelLayout: BlockLayout = layoutFromLabelCounts({
   tofu: 0,
 });
 
-const fixedLayouts: Readonly<Record<string, BlockLayout>> = {
+const fixedLayouts: Readonly<Record<string, BlockLabelCountLookup>> = {
   variable: layoutFromLabelCounts({ validation: 0 }),
   output: layoutFromLabelCounts({ precondition: 0 }),
   lifecycle: layoutFromLabelCounts({ precondition: 0, postcondition: 0 }),
@@ -69,7 +69,11 @@ const objectArguments: readonly string[] = ["for_each", "when", "run_on", "allow
  * @param type the block type
  * @param path the types and labels of the block and its enclosing blocks, outermost first
  */
-export function getBlockLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
+export function getBlockLayout(
+  type: string,
+  path: readonly string[],
+  kinds: KindRegistry,
+): BlockLabelCountLookup {
   switch (type) {
     case "circuit":
       return (name, value) => circuitBlocks.get(name) ?? sshBlockLayout(name, value);
@@ -93,7 +97,7 @@ export function getBlockLayout(type: string, path: readonly string[], kinds: Kin
   }
 }
 
-const argumentsOnly: BlockLayout = () => undefined;
+const argumentsOnly: BlockLabelCountLookup = () => undefined;
 const circuitBlocks = new Map([
   ["step", 1],
   ["module", 1],
@@ -112,7 +116,7 @@ const sshBlockLayout = (name: string, value: JsonNode): number | undefined =>
 const mayBeBlock = (value: JsonNode): boolean =>
   value.kind === "object" || (value.kind === "array" && value.items.some((item) => item.kind === "object"));
 
-function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLayout {
+function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLabelCountLookup {
   const blocks = Object.keys(kinds.get(resourceType)?.schema.blocks ?? {});
   return layoutFromLabelCounts({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
 }
@@ -120,7 +124,7 @@ function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLayo
 /**
  * Returns the function that distinguishes nested blocks from arguments inside a step's resource block, such as `file`.
  */
-function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
+function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLabelCountLookup {
   if (path[0] !== "circuit") return argumentsOnly;
   const kind = [...kinds.values()].find((one) => one.name === type);
   return layoutFromLabelCounts(

@@ -4,16 +4,16 @@
  * Source: HCL JSON Syntax Specification, "Structural Elements".
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, BlockLabel, HclBody } from "../../lang/hcl/tree.ts";
 import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
 import { getAttributeForm } from "./attribute-form.ts";
-import { type BlockLayout, getBlockLayout, topLevelLayout } from "./block-layout.ts";
+import { type BlockLabelCountLookup, getBlockLayout, topLevelLayout } from "./block-layout.ts";
 import { expressionFromJson } from "./expression.ts";
 import { parseJson } from "./parse.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
@@ -23,7 +23,7 @@ export function parseJsonFile(
   file: SourceFile,
   kinds: KindRegistry,
 ): {
-  readonly body: Body;
+  readonly body: HclBody;
   /** Whether the file is not valid JSON, so that nothing is known about its blocks. */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
@@ -33,25 +33,29 @@ export function parseJsonFile(
   if ("problem" in parsed)
     return { body: { items: [], ...whole }, unclear: true, diagnostics: [parsed.problem] };
   const diagnostics: Diagnostic[] = [];
-  const context: Context = { kinds, report: (diagnostic) => void diagnostics.push(diagnostic) };
+  const context: JsonConversionContext = { kinds, report: (diagnostic) => void diagnostics.push(diagnostic) };
   const items = convertItems(parsed.node, { type: "", path: [], shape: topLevelLayout }, context);
   return { body: { items, ...whole }, unclear: false, diagnostics };
 }
 
-interface Context {
+interface JsonConversionContext {
   readonly kinds: KindRegistry;
-  readonly report: Report;
+  readonly report: DiagnosticCallback;
 }
 
 /** The block whose body is being converted. */
-interface BlockContext {
+interface EnclosingJsonBlock {
   readonly type: string;
   /** The types and labels of the block and its enclosing blocks, outermost first. */
   readonly path: readonly string[];
-  readonly shape: BlockLayout;
+  readonly shape: BlockLabelCountLookup;
 }
 
-function convertItems(node: JsonNode, owner: BlockContext, context: Context): readonly (Attribute | Block)[] {
+function convertItems(
+  node: JsonNode,
+  owner: EnclosingJsonBlock,
+  context: JsonConversionContext,
+): readonly (Attribute | Block)[] {
   const seen = new Set<string>();
   return readMembers(node, context).flatMap(({ key, value }): readonly (Attribute | Block)[] => {
     if (key.value === "//") return [];
@@ -78,7 +82,7 @@ export const duplicateAttributeError = (key: JsonString): Diagnostic =>
   );
 
 /** Returns the members of an object, or of all objects in an array. Any other value is reported. */
-function readMembers(node: JsonNode, { report }: Context): readonly JsonMember[] {
+function readMembers(node: JsonNode, { report }: JsonConversionContext): readonly JsonMember[] {
   const objects = node.kind === "array" ? node.items : [node];
   return objects.flatMap((object) => {
     if (object.kind === "object") return object.members;
@@ -99,8 +103,8 @@ function readMembers(node: JsonNode, { report }: Context): readonly JsonMember[]
 function convertAttribute(
   key: JsonString,
   value: JsonNode,
-  { type, path }: BlockContext,
-  context: Context,
+  { type, path }: EnclosingJsonBlock,
+  context: JsonConversionContext,
 ): Attribute {
   // Outside a circuit, `notify` is an ordinary input variable of the module.
   const notifies =
@@ -135,8 +139,8 @@ function convertBlocks(
   value: JsonNode,
   remainingLabels: number,
   labels: readonly JsonString[],
-  owner: BlockContext,
-  context: Context,
+  owner: EnclosingJsonBlock,
+  context: JsonConversionContext,
 ): readonly Block[] {
   if (value.kind === "keyword" && value.value === null) return [];
   if (remainingLabels > 0) {
@@ -152,13 +156,13 @@ function convertBlock(
   key: JsonString,
   labels: readonly JsonString[],
   content: JsonNode,
-  owner: BlockContext,
-  context: Context,
+  owner: EnclosingJsonBlock,
+  context: JsonConversionContext,
 ): Block {
   const { file } = key;
   const type = key.value;
   const path = [...owner.path, type, ...labels.map((label) => label.value)];
-  const inside: BlockContext = { type, path, shape: getBlockLayout(type, path, context.kinds) };
+  const inside: EnclosingJsonBlock = { type, path, shape: getBlockLayout(type, path, context.kinds) };
   const name = labels.at(-1) ?? key;
   const header = { file, start: name.start, end: name.end };
   const body = {
@@ -170,7 +174,7 @@ function convertBlock(
   return {
     ...buildAt(key).block(type, []),
     header,
-    labels: labels.map(({ value, start, end }): Label => ({ value, quoted: true, file, start, end })),
+    labels: labels.map(({ value, start, end }): BlockLabel => ({ value, quoted: true, file, start, end })),
     body,
     start: name.start,
     end: content.end,

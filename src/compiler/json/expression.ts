@@ -4,16 +4,20 @@
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
 
-import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../diagnostics/source.ts";
 import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
-import type { Expression, ObjectItem, Template } from "../../lang/hcl/tree.ts";
+import type { Expression, ObjectItem, TemplateExpression } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { buildAt } from "../lower/build.ts";
-import type { AttributeForm } from "./attribute-form.ts";
+import type { JsonStringInterpretation } from "./attribute-form.ts";
 import type { JsonNode, JsonString } from "./tree.ts";
 
-export function expressionFromJson(node: JsonNode, form: AttributeForm, report: Report): Expression {
+export function expressionFromJson(
+  node: JsonNode,
+  form: JsonStringInterpretation,
+  report: DiagnosticCallback,
+): Expression {
   const range: SourceRange = { file: node.file, start: node.start, end: node.end };
   switch (node.kind) {
     case "keyword":
@@ -46,7 +50,11 @@ export function expressionFromJson(node: JsonNode, form: AttributeForm, report: 
   }
 }
 
-function expressionFromString(node: JsonString, form: AttributeForm, report: Report): Expression {
+function expressionFromString(
+  node: JsonString,
+  form: JsonStringInterpretation,
+  report: DiagnosticCallback,
+): Expression {
   const stringSource = new SourceFile(node.file.name, node.value);
   if (form === "static") return buildAt(node).string(node.value);
   if (form === "reference") {
@@ -57,7 +65,7 @@ function expressionFromString(node: JsonString, form: AttributeForm, report: Rep
   const { parts, diagnostics } = parseTemplate(stringSource);
   reportAtFilePositions(diagnostics, node, stringSource, report);
   const { file, start, end } = node;
-  const template: Template = { kind: "template", form: "quoted", parts, file, start, end };
+  const template: TemplateExpression = { kind: "template", form: "quoted", parts, file, start, end };
   const located = locateInFile(template, node, stringSource);
   // A template that consists only of "${x}" evaluates to x without converting it to a string.
   const [only, second] = located.parts;
@@ -68,7 +76,11 @@ function expressionFromString(node: JsonString, form: AttributeForm, report: Rep
  * Converts an object key to an expression. A key that is a valid identifier produces the same tree as a bare key in
  * HCL.
  */
-function expressionFromKey(key: JsonString, form: AttributeForm, report: Report): Expression {
+function expressionFromKey(
+  key: JsonString,
+  form: JsonStringInterpretation,
+  report: DiagnosticCallback,
+): Expression {
   if (isIdentifier(key.value) && key.value !== "for") return buildAt(key).path(key.value);
   const expression = expressionFromString(key, form === "evaluated" ? "evaluated" : "static", report);
   return expression.kind === "variable" ? buildAt(key).parentheses(expression) : expression;
@@ -79,7 +91,7 @@ function reportAtFilePositions(
   diagnostics: readonly Diagnostic[],
   node: JsonString,
   stringSource: SourceFile,
-  report: Report,
+  report: DiagnosticCallback,
 ): void {
   for (const diagnostic of diagnostics) report(locateInFile(diagnostic, node, stringSource));
 }

@@ -5,7 +5,11 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
-import { type JsonExpected, JsonSyntaxError, maxNestingDepth } from "../../values/json/json-syntax-error.ts";
+import {
+  type ExpectedJsonToken,
+  JsonSyntaxError,
+  maxNestingDepth,
+} from "../../values/json/json-syntax-error.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 
 export type ParsedJson = { readonly node: JsonNode } | { readonly problem: Diagnostic };
@@ -22,7 +26,7 @@ export function parseJson(file: SourceFile): ParsedJson {
   }
 }
 
-const advice: Readonly<Record<JsonExpected, string>> = {
+const advice: Readonly<Record<ExpectedJsonToken, string>> = {
   value: "A value is required here.",
   object: "An object is required here.",
   array: "An array is required here.",
@@ -43,12 +47,12 @@ function invalidJsonError(file: SourceFile, { expected, at, start: from }: JsonS
   return errorDiagnostic("invalid-json", "Invalid JSON", advice[expected], { range });
 }
 
-interface ParserState {
+interface JsonParserState {
   readonly file: SourceFile;
   readonly scanner: JsonScanner;
 }
 
-function readValue(state: ParserState): JsonNode {
+function readValue(state: JsonParserState): JsonNode {
   const { file, scanner } = state;
   const start = scanner.position;
   const range = (): SourceRange => ({ file, start, end: scanner.end });

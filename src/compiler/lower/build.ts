@@ -6,11 +6,11 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type {
   Attribute,
   Block,
-  Body,
   Expression,
-  For,
+  ForExpression,
+  HclBody,
   ObjectExpression,
-  Template,
+  TemplateExpression,
   TemplatePart,
 } from "../../lang/hcl/tree.ts";
 import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
@@ -18,14 +18,14 @@ import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 const noStrip = { left: false, right: false };
 
 /** A factory for syntax tree nodes that all have the same source range. */
-export interface Builder {
+export interface SyntaxNodeBuilder {
   /** Builds a reference such as `each.value.address` from a root name and attribute names. */
   path(root: string, ...attributes: readonly string[]): Expression;
   attributeOf(object: Expression, name: string): Expression;
   index(collection: Expression, key: Expression): Expression;
-  string(text: string): Template;
+  string(text: string): TemplateExpression;
   /** Builds a quoted template, in which strings become literal parts and expressions become interpolations. */
-  template(...parts: readonly (string | Expression)[]): Template;
+  template(...parts: readonly (string | Expression)[]): TemplateExpression;
   number(value: number): Expression;
   keyword(value: boolean): Expression;
   /** Builds the literal `null`. */
@@ -42,8 +42,8 @@ export interface Builder {
   /** Builds a function call with an expanded argument: `name(list...)`. */
   spread(name: string, list: Expression): Expression;
   parentheses(inner: Expression): Expression;
-  forObject(parts: ForParts & { readonly key: Expression }): Expression;
-  forTuple(parts: ForParts): Expression;
+  forObject(parts: ForExpressionParts & { readonly key: Expression }): Expression;
+  forTuple(parts: ForExpressionParts): Expression;
   /**
    * Builds an expression with two equivalent forms. The embedded engine evaluates the first, and the emitters print the
    * second.
@@ -51,10 +51,10 @@ export interface Builder {
   dualForm(meaning: Expression, written: Expression): Expression;
   attribute(name: string, expression: Expression): Attribute;
   block(type: string, items: readonly (Attribute | Block)[]): Block;
-  body(items: readonly (Attribute | Block)[]): Body;
+  body(items: readonly (Attribute | Block)[]): HclBody;
 }
 
-export interface ForParts {
+export interface ForExpressionParts {
   readonly keyName?: string;
   readonly valueName: string;
   readonly collection: Expression;
@@ -63,11 +63,12 @@ export interface ForParts {
 }
 
 /** Creates a builder whose nodes all have the source range of `origin`. */
-export function buildAt(origin: SourceRange): Builder {
+export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
   const at: SourceRange = { file: origin.file, start: origin.start, end: origin.end };
   const attributeOf = (object: Expression, name: string): Expression => attributeAccess(at, object, name);
-  const template = (...parts: readonly (string | Expression)[]): Template => quotedTemplate(at, parts);
-  const body = (items: readonly (Attribute | Block)[]): Body => ({ items, ...at });
+  const template = (...parts: readonly (string | Expression)[]): TemplateExpression =>
+    quotedTemplate(at, parts);
+  const body = (items: readonly (Attribute | Block)[]): HclBody => ({ items, ...at });
   return {
     path: (root, ...attributes) =>
       attributes.reduce<Expression>(attributeOf, { kind: "variable", name: root, ...at }),
@@ -110,7 +111,7 @@ const attributeAccess = (at: SourceRange, object: Expression, name: string): Exp
   ...at,
 });
 
-const quotedTemplate = (at: SourceRange, parts: readonly (string | Expression)[]): Template => ({
+const quotedTemplate = (at: SourceRange, parts: readonly (string | Expression)[]): TemplateExpression => ({
   kind: "template",
   form: "quoted",
   parts: parts.map(
@@ -138,7 +139,11 @@ const call = (
   expandFinal: boolean,
 ): Expression => ({ kind: "call", name, nameRange: at, args, expandFinal, ...at });
 
-const forExpression = (at: SourceRange, parts: ForParts, key: Expression | undefined): For => ({
+const forExpression = (
+  at: SourceRange,
+  parts: ForExpressionParts,
+  key: Expression | undefined,
+): ForExpression => ({
   kind: "for",
   keyName: parts.keyName,
   valueName: parts.valueName,
@@ -150,7 +155,7 @@ const forExpression = (at: SourceRange, parts: ForParts, key: Expression | undef
   ...at,
 });
 
-const unlabelledBlock = (at: SourceRange, type: string, body: Body): Block => ({
+const unlabelledBlock = (at: SourceRange, type: string, body: HclBody): Block => ({
   kind: "block",
   type,
   typeRange: at,

@@ -3,7 +3,7 @@
  * resource, and each `module` block becomes an ordinary module call.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
@@ -21,25 +21,25 @@ import {
   type KindRegistry,
   listStepsAndCalls,
   type SshDeclaration,
-  type StepOrCall,
+  type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
-import { inferShape, type NamedValues } from "../hosts/infer-shape.ts";
+import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { checkCircuitLogin } from "../hosts/login.ts";
 import { planSecrets } from "../hosts/secrets.ts";
-import type { Circuit, CircuitMember, ModuleCall, NamedExpression, Resource } from "../model.ts";
+import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
 import { hostsLocalName } from "../names.ts";
 import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/skipped-ranges.ts";
 import { buildAt } from "./build.ts";
 import {
-  type Circuits,
+  type CircuitDeclarationsByName,
   findDirectDependencies,
   resolveCircuitDependencies,
   resolveStepDependencies,
 } from "./dependencies.ts";
 import { declareFacts, lowerFacts } from "./facts.ts";
 import { type LoweringContext, lowerHandler, lowerStep } from "./member.ts";
-import { checkLateNotifications, type OrderedMember, orderMembers } from "./member-order.ts";
+import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./member-order.ts";
 import { lowerMoves } from "./moves.ts";
 import { createHostScope } from "./scope.ts";
 
@@ -54,10 +54,10 @@ export interface LoweredCircuit {
 }
 
 /** The parts of the enclosing configuration that are needed to lower a circuit. */
-export interface ConfigurationContext {
-  readonly circuits: Circuits;
+export interface EnclosingConfiguration {
+  readonly circuits: CircuitDeclarationsByName;
   readonly kinds: KindRegistry;
-  readonly values: NamedValues;
+  readonly values: VariablesAndLocals;
   /** Whether the configuration is a child module. */
   readonly isModule: boolean;
 }
@@ -65,8 +65,8 @@ export interface ConfigurationContext {
 /** Lowers a circuit to ordinary OpenTofu resources, module calls and a local value, and reports the errors in it. */
 export function lowerCircuit(
   declared: CircuitDeclaration,
-  { circuits, kinds, values, isModule }: ConfigurationContext,
-  report: Report,
+  { circuits, kinds, values, isModule }: EnclosingConfiguration,
+  report: DiagnosticCallback,
 ): LoweredCircuit {
   const circuit = withLoginShapes(declared, values);
   // A circuit in a module inherits its hosts, so they are validated in the calling circuit instead.
@@ -97,7 +97,7 @@ export function lowerCircuit(
   const factsResource = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);
   const first = factsResource === undefined ? before : [factsResource.address];
   const members = lowerMembers(context, first, circuits);
-  const inRole = (role: OrderedMember["role"]) =>
+  const inRole = (role: ExecutionOrderEntry["role"]) =>
     members
       .filter(isResource)
       .filter(({ origin }) => origin?.role === role)
@@ -129,17 +129,21 @@ export function lowerCircuit(
   };
 }
 
-function lowerOwnHosts(expression: Expression, values: NamedValues, report: Report): NormalisedHosts {
+function lowerOwnHosts(
+  expression: Expression,
+  values: VariablesAndLocals,
+  report: DiagnosticCallback,
+): NormalisedHosts {
   checkHostsScope(expression, report);
   const isUsable = checkNotSensitive(expression, values, report);
   return normaliseHosts(isUsable ? expression : buildAt(expression).broken(), values, report);
 }
 
-type LoweredMember = Resource | ModuleCall;
+type ResourceOrModuleCall = Resource | ModuleCall;
 
-const isResource = (member: LoweredMember): member is Resource => "address" in member;
+const isResource = (member: ResourceOrModuleCall): member is Resource => "address" in member;
 
-const getMemberAddress = (member: LoweredMember): string =>
+const getMemberAddress = (member: ResourceOrModuleCall): string =>
   isResource(member) ? member.address : `module.${member.name}`;
 
 /**
@@ -147,9 +151,9 @@ const getMemberAddress = (member: LoweredMember): string =>
  * dependencies. Cycle errors can then point to the user's code.
  */
 function withCircuitDependencyRanges(
-  [first, ...others]: readonly LoweredMember[],
+  [first, ...others]: readonly ResourceOrModuleCall[],
   circuit: CircuitDeclaration,
-): readonly LoweredMember[] {
+): readonly ResourceOrModuleCall[] {
   if (first === undefined) return [];
   const ranges = [
     ...findDirectDependencies(circuit.dependsOn, circuit.calls),
@@ -159,7 +163,7 @@ function withCircuitDependencyRanges(
 }
 
 /** Annotates each `ssh = …` argument in a circuit with the names of the settings that its object may have. */
-function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): CircuitDeclaration {
+function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
     if (one.ssh?.form !== "object") return one;
     return { ...one, ssh: { ...one.ssh, attributes: inferShape(one.ssh.object, values)?.attributes } };
@@ -178,11 +182,11 @@ function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): Circ
 function lowerMembers(
   context: LoweringContext,
   first: readonly string[],
-  circuits: Circuits,
-): readonly LoweredMember[] {
+  circuits: CircuitDeclarationsByName,
+): readonly ResourceOrModuleCall[] {
   const { circuit, report } = context;
-  const members: LoweredMember[] = [];
-  const earlier: StepOrCall[] = [];
+  const members: ResourceOrModuleCall[] = [];
+  const earlier: StepOrModuleCall[] = [];
   let lastStep: readonly string[] = [];
   for (const { role, member } of orderMembers(circuit)) {
     const previous = members.at(-1);
@@ -209,16 +213,16 @@ function lowerMembers(
   return members;
 }
 
-const notifies = (step: StepOrCall, handler: HandlerDeclaration): boolean =>
+const notifies = (step: StepOrModuleCall, handler: HandlerDeclaration): boolean =>
   step.notify.some((notification) => notification.handler === handler.name);
 
-function toCircuitMember(resource: Resource): CircuitMember {
+function toCircuitMember(resource: Resource): CompiledStepOrHandler {
   const origin = resource.origin!;
   return { name: origin.member, kind: origin.kind, resource: resource.address, range: resource.range };
 }
 
 /** Checks whether a step or module call has a syntax error that may have hidden entries of its `notify` list. */
-const mayNotify = ({ block }: StepOrCall): boolean =>
+const mayNotify = ({ block }: StepOrModuleCall): boolean =>
   block.body.gaps !== undefined ||
   block.body.items.some(
     (item) => item.kind === "attribute" && item.name === "notify" && isInvalidExpression(item.expression),
@@ -227,7 +231,7 @@ const mayNotify = ({ block }: StepOrCall): boolean =>
 const notifyCallerAdvice = " To notify a handler of the calling circuit, set notify in the module block.";
 
 /** Reports unknown handlers in `notify`, and warns about duplicate notifications and unused handlers. */
-function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
+function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallback): void {
   const names = circuit.handlers.map((handler) => handler.name);
   const steps = listStepsAndCalls(circuit);
   const unknown = steps.flatMap((step) => step.notify.filter(({ handler }) => !names.includes(handler)));

@@ -1,24 +1,27 @@
 /** @module Resolves the `depends_on` arguments of circuits, steps and module calls to resource and module addresses. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
+import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../names.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { orderMembers } from "./member-order.ts";
-import { type EarlierMembers, indexEarlierMembers } from "./scope.ts";
+import { type EarlierStepsAndModules, indexEarlierMembers } from "./scope.ts";
 
-export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
+export type CircuitDeclarationsByName = ReadonlyMap<string, CircuitDeclaration>;
 
 /**
  * Returns the addresses to depend on in order to wait for a whole circuit. The last step, handler or module call is
  * enough, because it depends on all earlier ones. An empty circuit yields its own dependencies.
  */
-function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): readonly string[] {
+function findFinalAddresses(
+  circuit: CircuitDeclaration,
+  circuits: CircuitDeclarationsByName,
+): readonly string[] {
   const last = orderMembers(circuit).at(-1)?.member;
   if (last !== undefined) return getMemberAddress(circuit, last);
   return resolveCircuitDependencies(circuit, circuits, () => undefined);
@@ -27,8 +30,8 @@ function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): re
 /** Resolves a circuit's `depends_on` to addresses. Cycles between circuits must have been removed first. */
 export const resolveCircuitDependencies = (
   circuit: CircuitDeclaration,
-  circuits: Circuits,
-  report: Report,
+  circuits: CircuitDeclarationsByName,
+  report: DiagnosticCallback,
 ): readonly string[] =>
   unique(
     circuit.dependsOn.flatMap((item) =>
@@ -38,11 +41,11 @@ export const resolveCircuitDependencies = (
 
 /** Resolves the `depends_on` of a step or module call to addresses. */
 export const resolveStepDependencies = (
-  step: StepOrCall,
-  earlier: readonly StepOrCall[],
+  step: StepOrModuleCall,
+  earlier: readonly StepOrModuleCall[],
   circuit: CircuitDeclaration,
-  circuits: Circuits,
-  report: Report,
+  circuits: CircuitDeclarationsByName,
+  report: DiagnosticCallback,
 ): readonly string[] =>
   unique(
     step.dependsOn.flatMap((item) =>
@@ -56,24 +59,24 @@ export const resolveStepDependencies = (
  */
 function getMemberAddress(
   circuit: CircuitDeclaration,
-  member: StepOrCall | HandlerDeclaration,
+  member: StepOrModuleCall | HandlerDeclaration,
 ): readonly string[] {
   const type = "call" in member ? "module" : member.kind?.type;
   return type === undefined ? [] : [`${type}.${resourceName(circuit.name, member.name)}`];
 }
 
 /** Returns the module call in the same circuit that a `depends_on` element names, if any. */
-function findNamedCall(item: Expression, calls: CircuitDeclaration["calls"]): StepOrCall | undefined {
+function findNamedCall(item: Expression, calls: CircuitDeclaration["calls"]): StepOrModuleCall | undefined {
   const [root, name] = getReferencePath(item)!;
   return root === "module" ? calls.find((call) => call.name === name) : undefined;
 }
 
 function resolveDependency(
   item: Expression,
-  circuits: Circuits,
-  { steps, modules }: EarlierMembers,
+  circuits: CircuitDeclarationsByName,
+  { steps, modules }: EarlierStepsAndModules,
   circuit: CircuitDeclaration,
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly string[] {
   const [root, name] = getReferencePath(item)!;
   const fail = (code: string, summary: string, detail: string): readonly string[] => {

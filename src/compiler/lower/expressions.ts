@@ -1,5 +1,5 @@
 /** @module Collects the expressions in a resource or block body. */
-import type { Attribute, Body, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Expression, HclBody } from "../../lang/hcl/tree.ts";
 import type { Resource } from "../model.ts";
 
 /** Returns every expression that the engine evaluates for a resource, including its `lifecycle` conditions. */
@@ -17,13 +17,13 @@ export function collectResourceExpressions({
 }
 
 /** Removes `ignore_changes` from a `lifecycle` body, because it lists setting names rather than values. */
-const withoutIgnoreChanges = (lifecycle: Body): Body => ({
+const withoutIgnoreChanges = (lifecycle: HclBody): HclBody => ({
   ...lifecycle,
   items: lifecycle.items.filter((item) => item.kind === "block" || item.name !== "ignore_changes"),
 });
 
 /** Returns the iterator names of all `dynamic` blocks in a body. The name defaults to the block's label. */
-export const collectIteratorNames = (body: Body): readonly string[] =>
+export const collectIteratorNames = (body: HclBody): readonly string[] =>
   body.items.flatMap((item) => {
     if (item.kind === "attribute") return [];
     const [label] = item.type === "dynamic" ? item.labels : [];
@@ -33,7 +33,7 @@ export const collectIteratorNames = (body: Body): readonly string[] =>
   });
 
 /** Returns the expression of the `iterator` argument in the body of a `dynamic` block. */
-const findIteratorArgument = (body: Body): Expression | undefined =>
+const findIteratorArgument = (body: HclBody): Expression | undefined =>
   body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === "iterator")
     ?.expression;
 
@@ -44,7 +44,7 @@ export const readIteratorName = (expression: Expression): string | undefined =>
 /**
  * Returns all expressions in a body in source order, except `iterator` arguments, which are names rather than values.
  */
-export const collectBodyExpressions = (body: Body): readonly Expression[] =>
+export const collectBodyExpressions = (body: HclBody): readonly Expression[] =>
   body.items.flatMap((item) => {
     if (item.kind === "attribute") return [item.expression];
     const iterator = item.type === "dynamic" ? findIteratorArgument(item.body) : undefined;

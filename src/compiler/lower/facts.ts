@@ -5,11 +5,11 @@ import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts
 import { buildLoginBlock, circuitHostTarget } from "../hosts/login.ts";
 import type { Resource } from "../model.ts";
 import { hostsLocalName, resourceName, factsType as type } from "../names.ts";
-import { type Builder, buildAt } from "./build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import type { LoweringContext } from "./member.ts";
 import { visitExpression } from "./rewrite.ts";
-import { createHostScope, type Scope } from "./scope.ts";
+import { type CircuitNameScope, createHostScope } from "./scope.ts";
 
 /** The name that the facts resource uses in place of a step name, as in `conn3x_facts.web__facts`. */
 const factsMemberName = "facts";
@@ -17,7 +17,7 @@ const factsMemberName = "facts";
 export interface FactsDeclaration {
   /** The range of the first reference to `host.facts`, or undefined if the circuit does not use facts. */
   readonly range: SourceRange | undefined;
-  readonly meaning: Scope["facts"];
+  readonly meaning: CircuitNameScope["facts"];
 }
 
 export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): FactsDeclaration {
@@ -34,7 +34,7 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
   }
   return {
     range: findFirstFactsReference(circuit),
-    meaning: (build: Builder) => build.path(type, resourceName(circuit.name, factsMemberName)),
+    meaning: (build: SyntaxNodeBuilder) => build.path(type, resourceName(circuit.name, factsMemberName)),
   };
 }
 

@@ -4,9 +4,9 @@
  */
 import { formatHostKey } from "../../values/address.ts";
 import { literalKeys } from "../hosts/literal.ts";
-import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
+import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
 
-type RenamedHost = Required<Pick<Moved, "hosts" | "range">>;
+type RenamedHost = Required<Pick<MovedBlock, "hosts" | "range">>;
 
 /**
  * Returns the moves for the instances of one resource on a renamed host.
@@ -16,9 +16,12 @@ type RenamedHost = Required<Pick<Moved, "hosts" | "range">>;
 export function expandHostMoveForResource(
   { hosts, range }: RenamedHost,
   { type, name, origin }: Resource,
-  modules: Address["modules"] = [],
-): readonly Moved[] {
-  const at = (key: string | undefined): Address => ({ modules, resource: { type, name, key } });
+  modules: ResourceOrModuleAddress["modules"] = [],
+): readonly MovedBlock[] {
+  const at = (key: string | undefined): ResourceOrModuleAddress => ({
+    modules,
+    resource: { type, name, key },
+  });
   const keys = origin?.ownKeys === true ? origin.literalKeys : [undefined];
   if (keys === undefined) return [{ from: at(undefined), to: at(undefined), hosts, range }];
   return keys.map((own) => ({
@@ -35,8 +38,8 @@ export function expandHostMoveForResource(
 export function expandHostMoveForCall(
   renamed: RenamedHost,
   { name, forEach, configuration, member }: ModuleCall,
-  outer: Address["modules"] = [],
-): readonly Moved[] {
+  outer: ResourceOrModuleAddress["modules"] = [],
+): readonly MovedBlock[] {
   const keys = forEach === undefined ? [undefined] : literalKeys(forEach);
   if (keys === undefined || configuration === undefined) {
     const whole = { modules: [...outer, { name, key: undefined }], resource: undefined };

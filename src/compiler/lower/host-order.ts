@@ -6,16 +6,16 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import { callVariable } from "../calls/interface.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../names.ts";
-import type { Builder } from "./build.ts";
+import type { SyntaxNodeBuilder } from "./build.ts";
 
-const buildHostsReference = ({ name }: CircuitDeclaration, build: Builder): Expression =>
+const buildHostsReference = ({ name }: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
   build.path("local", hostsLocalName(name));
 
 /**
  * Builds the list of host names in rollout order. Hosts that match `rollout.first` come first, and the rest follow
  * alphabetically. A circuit in a module uses the order of the calling circuit.
  */
-export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builder): Expression {
+export function buildOrderedHostNames(circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression {
   const hosts = buildHostsReference(circuit, build);
   // If the caller selected another circuit in this module, this circuit has no hosts and the slice is empty.
   if (circuit.isCalled)
@@ -55,7 +55,7 @@ const globToRegex = [
  * Builds a condition that tests whether a `rollout.first` pattern matches a host's name or one of its groups. The
  * result must agree with the engine's own host matching.
  */
-function buildPatternMatch(build: Builder): Expression {
+function buildPatternMatch(build: SyntaxNodeBuilder): Expression {
   const pattern = build.path("pattern");
   const regex = globToRegex.reduce(
     (text, [from, to]) => build.call("replace", text, build.string(from), build.string(to)),
@@ -78,13 +78,13 @@ function buildPatternMatch(build: Builder): Expression {
  * Builds a list that contains only the name of the first host, such as `["web1"]`. It is empty if the circuit has no
  * hosts.
  */
-export function buildFirstHostName(circuit: CircuitDeclaration, build: Builder): Expression {
+export function buildFirstHostName(circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression {
   const count = build.call("min", build.number(1), build.call("length", buildHostsReference(circuit, build)));
   return build.call("slice", buildOrderedHostNames(circuit, build), build.number(0), count);
 }
 
 /** Builds a map that contains only the first host, such as `{ web1 = … }`. It is empty if the circuit has no hosts. */
-export const buildFirstHost = (circuit: CircuitDeclaration, build: Builder): Expression =>
+export const buildFirstHost = (circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
   build.forObject({
     valueName: "name",
     collection: buildFirstHostName(circuit, build),

@@ -8,9 +8,9 @@
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
-import { type Builder, buildAt } from "./build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
 import { resolveExpression } from "./resolve.ts";
-import type { Scope } from "./scope.ts";
+import type { CircuitNameScope } from "./scope.ts";
 
 const settingName = "removed_later";
 
@@ -29,7 +29,7 @@ const removedStates: readonly unknown[] = ["absent", "purged"];
  */
 export function buildLaterRemovals(
   step: StepDeclaration,
-  scope: Scope,
+  scope: CircuitNameScope,
   circuit: CircuitDeclaration,
 ): Attribute | undefined {
   if (step.kind?.schema.attributes[settingName] === undefined || step.settings === undefined)
@@ -51,7 +51,11 @@ const findArgument = ({ settings }: StepDeclaration, name: string): Expression |
  * Builds the list of package names that a step removes on the same host. Returns undefined if the step removes no
  * packages.
  */
-function buildRemovedNames(other: StepDeclaration, scope: Scope, build: Builder): Expression | undefined {
+function buildRemovedNames(
+  other: StepDeclaration,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+): Expression | undefined {
   const state = other.kind?.schema.attributes[settingName] && findArgument(other, "state");
   if (state === undefined) return undefined;
   const text = literalString(state);
@@ -64,7 +68,10 @@ function buildRemovedNames(other: StepDeclaration, scope: Scope, build: Builder)
   const each =
     forEach === undefined
       ? { key: scope.hostName, value: scope.host }
-      : { key: (at: Builder) => at.path(keyVariable), value: (at: Builder) => at.path(valueVariable) };
+      : {
+          key: (at: SyntaxNodeBuilder) => at.path(keyVariable),
+          value: (at: SyntaxNodeBuilder) => at.path(valueVariable),
+        };
   const resolve = (expression: Expression) =>
     resolveExpression(expression, { ...scope, where: `step "${other.name}"`, each }, (problem) =>
       problems.push(problem),

@@ -7,7 +7,7 @@
  * such as those of a skipped or `run_once` step, are harmless because they only cause fewer files to be removed.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import { fillPath, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
@@ -15,24 +15,24 @@ import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { hostsLocalName } from "../names.ts";
-import { type Builder, buildAt } from "./build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
 import { resolveExpression } from "./resolve.ts";
-import { findMembersBefore, generatedHostVariable, type Scope } from "./scope.ts";
+import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "./scope.ts";
 
 /** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
 const keyVariable = "conn3x_key";
 const valueVariable = "conn3x_value";
 
 /** A circuit, with the facts that its steps may refer to. */
-export interface OtherCircuit {
+export interface CircuitWithFacts {
   readonly circuit: CircuitDeclaration;
-  readonly facts: Scope["facts"];
+  readonly facts: CircuitNameScope["facts"];
 }
 
 interface ManagedPathsContext {
   readonly circuit: CircuitDeclaration;
-  readonly otherCircuits: () => readonly OtherCircuit[];
-  readonly report: Report;
+  readonly otherCircuits: () => readonly CircuitWithFacts[];
+  readonly report: DiagnosticCallback;
 }
 
 /**
@@ -44,7 +44,7 @@ interface ManagedPathsContext {
  */
 export function buildManagedPaths(
   step: StepDeclaration,
-  scope: Scope,
+  scope: CircuitNameScope,
   { circuit, otherCircuits, report }: ManagedPathsContext,
 ): Attribute | undefined {
   const search = findScanArgument(step);
@@ -134,7 +134,7 @@ function encodeManagedPath(
   step: StepDeclaration,
   occupies: Occupies,
   path: Expression,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): readonly Expression[] {
   if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
   const recurses =
@@ -143,7 +143,7 @@ function encodeManagedPath(
   return [recurses ? withSuffix(path, "/", build) : path];
 }
 
-function withSuffix(path: Expression, suffix: string, build: Builder): Expression {
+function withSuffix(path: Expression, suffix: string, build: SyntaxNodeBuilder): Expression {
   const text = literalString(path);
   return text === undefined ? build.template(path, suffix) : build.string(text + suffix);
 }
@@ -154,9 +154,9 @@ function withSuffix(path: Expression, suffix: string, build: Builder): Expressio
  */
 function collectSameCircuitPaths(
   other: StepDeclaration,
-  scope: Scope,
-  build: Builder,
-  report: (scope: Scope) => Report,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: (scope: CircuitNameScope) => DiagnosticCallback,
 ): readonly PathExpression[] {
   const isDelegated = other.runOn !== undefined;
   const pathScope = { ...(isDelegated ? withHostVariable(scope) : scope), where: `step "${other.name}"` };
@@ -166,9 +166,9 @@ function collectSameCircuitPaths(
 
 /** Returns the paths that the steps of another circuit manage on hosts with the same address as the current host. */
 function collectOtherCircuitPaths(
-  { circuit, facts }: OtherCircuit,
-  scope: Scope,
-  build: Builder,
+  { circuit, facts }: CircuitWithFacts,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
 ): readonly PathExpression[] {
   const isSameHost = build.equal(
     build.path(generatedHostVariable, "address"),
@@ -189,7 +189,7 @@ function collectOtherCircuitPaths(
   });
 }
 
-const withHostVariable = (scope: Scope): Scope => ({
+const withHostVariable = (scope: CircuitNameScope): CircuitNameScope => ({
   ...scope,
   hostRoot: generatedHostVariable,
   host: (build) => build.path(generatedHostVariable),
@@ -199,9 +199,9 @@ const withHostVariable = (scope: Scope): Scope => ({
 /** Resolves the path expressions of a step for the host of the given scope. */
 function resolveStepPaths(
   step: StepDeclaration,
-  pathScope: Scope,
-  build: Builder,
-  report: Report,
+  pathScope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): readonly PathExpression[] {
   const { forEach } = step;
   if (forEach === undefined) {
@@ -211,7 +211,10 @@ function resolveStepPaths(
       expression: resolveExpression(path, { ...pathScope, each }, report),
     }));
   }
-  const each = { key: (at: Builder) => at.path(keyVariable), value: (at: Builder) => at.path(valueVariable) };
+  const each = {
+    key: (at: SyntaxNodeBuilder) => at.path(keyVariable),
+    value: (at: SyntaxNodeBuilder) => at.path(valueVariable),
+  };
   return listOccupiedPaths(step).map((path) => ({
     form: "list",
     expression: build.forTuple({
@@ -227,7 +230,7 @@ function resolveStepPaths(
 function repeatForHosts(
   circuit: CircuitDeclaration,
   { form, expression }: PathExpression,
-  build: Builder,
+  build: SyntaxNodeBuilder,
   condition?: Expression,
 ): PathExpression {
   const all = build.forTuple({
@@ -245,8 +248,8 @@ function repeatForHosts(
  * compiled.
  */
 const createPathReporter =
-  (step: StepDeclaration, other: StepDeclaration, report: Report) =>
-  (pathScope: Scope): Report =>
+  (step: StepDeclaration, other: StepDeclaration, report: DiagnosticCallback) =>
+  (pathScope: CircuitNameScope): DiagnosticCallback =>
   () => {
     const earlier = findMembersBefore(other, pathScope.circuit);
     const own: unknown[] = [];

@@ -2,21 +2,21 @@
  * @module The order in which the steps, modules and handlers of a circuit run (rules C6, C8).
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
-  type CallDeclaration,
   type CircuitDeclaration,
   type HandlerDeclaration,
   listStepsAndCalls,
+  type ModuleCallDeclaration,
   type StepDeclaration,
-  type StepOrCall,
+  type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 
-export type OrderedMember =
+export type ExecutionOrderEntry =
   | { readonly role: "step"; readonly member: StepDeclaration }
-  | { readonly role: "module"; readonly member: CallDeclaration }
+  | { readonly role: "module"; readonly member: ModuleCallDeclaration }
   | { readonly role: "handler"; readonly member: HandlerDeclaration };
 
 /**
@@ -25,14 +25,14 @@ export type OrderedMember =
  * Steps and modules run in source order. Handlers run at the end, also in source order. However, if a step or module
  * lists a handler in `depends_on`, the handler runs immediately before the first such step or module.
  */
-export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMember[] {
+export function orderMembers(circuit: CircuitDeclaration): readonly ExecutionOrderEntry[] {
   const { handlers } = circuit;
   const steps = listStepsAndCalls(circuit);
   const waiting = findFirstDependents(steps);
-  const handlersBefore = (step: StepOrCall | undefined): OrderedMember[] =>
+  const handlersBefore = (step: StepOrModuleCall | undefined): ExecutionOrderEntry[] =>
     handlers.filter(({ name }) => waiting.get(name) === step).map((member) => ({ role: "handler", member }));
   return [
-    ...steps.flatMap((step): OrderedMember[] => [
+    ...steps.flatMap((step): ExecutionOrderEntry[] => [
       ...handlersBefore(step),
       "call" in step ? { role: "module", member: step } : { role: "step", member: step },
     ]),
@@ -41,8 +41,8 @@ export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMembe
 }
 
 /** Maps each handler name to the first step or module that depends on the handler. */
-function findFirstDependents(steps: readonly StepOrCall[]): ReadonlyMap<string, StepOrCall> {
-  const waiting = new Map<string, StepOrCall>();
+function findFirstDependents(steps: readonly StepOrModuleCall[]): ReadonlyMap<string, StepOrModuleCall> {
+  const waiting = new Map<string, StepOrModuleCall>();
   for (const step of steps) {
     for (const item of step.dependsOn) {
       const [root, name] = getReferencePath(item)!;
@@ -53,7 +53,7 @@ function findFirstDependents(steps: readonly StepOrCall[]): ReadonlyMap<string, 
 }
 
 /** Reports notifications that would be lost because the handler runs before the notifying step. */
-export function checkLateNotifications(circuit: CircuitDeclaration, report: Report): void {
+export function checkLateNotifications(circuit: CircuitDeclaration, report: DiagnosticCallback): void {
   const steps = listStepsAndCalls(circuit);
   for (const [name, waiting] of findFirstDependents(steps)) {
     if (!circuit.handlers.some((handler) => handler.name === name)) continue;

@@ -2,9 +2,9 @@
  * @module Lowers a step or handler to a resource.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block, Body, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/tree.ts";
 import { combineWithCallerCondition } from "../calls/interface.ts";
 import { checkSettings } from "../check/settings.ts";
 import {
@@ -13,13 +13,13 @@ import {
   type HandlerDeclaration,
   type KindDeclaration,
   type StepDeclaration,
-  type StepOrCall,
+  type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { checkDrift } from "../declare/drift.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal.ts";
-import { buildLoginBlock, circuitHostTarget, type LoginTarget } from "../hosts/login.ts";
+import { buildLoginBlock, circuitHostTarget, type LoginTargetHost } from "../hosts/login.ts";
 import type { CircuitSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { hostsLocalName, resourceName } from "../names.ts";
@@ -27,31 +27,31 @@ import { buildAt } from "./build.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterRemovals } from "./later-removals.ts";
-import { buildManagedPaths, type OtherCircuit } from "./managed-paths.ts";
+import { buildManagedPaths, type CircuitWithFacts } from "./managed-paths.ts";
 import { resolveBody, resolveExpression } from "./resolve.ts";
 import {
+  type CircuitNameScope,
   createForEachScope,
   createHostKeyScope,
   createHostScope,
   indexEarlierMembers,
-  type Scope,
 } from "./scope.ts";
 import { buildHandlerCondition, buildTriggerEntry } from "./triggers.ts";
 
 export interface LoweringContext {
   readonly circuit: CircuitDeclaration;
   readonly hosts: NormalisedHosts;
-  readonly facts: Scope["facts"];
+  readonly facts: CircuitNameScope["facts"];
   readonly secrets: CircuitSecrets;
   /** The other circuits of the configuration, with the facts that their steps may refer to. */
-  readonly otherCircuits: () => readonly OtherCircuit[];
-  readonly report: Report;
+  readonly otherCircuits: () => readonly CircuitWithFacts[];
+  readonly report: DiagnosticCallback;
 }
 
 /** The position of a step, handler or module call in its circuit's execution order. */
-export interface MemberPosition {
+export interface ExecutionOrderPosition {
   /** The steps and module calls that run earlier in the circuit. */
-  readonly earlier: readonly StepOrCall[];
+  readonly earlier: readonly StepOrModuleCall[];
   /** The addresses for the generated `depends_on` argument. */
   readonly dependsOn: readonly string[];
 }
@@ -73,7 +73,7 @@ const misplacedAdvice = {
  */
 export function lowerStep(
   step: StepDeclaration,
-  position: MemberPosition,
+  position: ExecutionOrderPosition,
   context: LoweringContext,
 ): Resource | undefined {
   const { kind, settings } = step;
@@ -146,11 +146,11 @@ function buildStepCondition(
  * and `recurse` must skip) or `removed_later` (the packages that later steps remove).
  */
 function withCrossStepArgument(
-  body: Body,
+  body: HclBody,
   step: StepDeclaration,
-  scope: Scope,
+  scope: CircuitNameScope,
   context: LoweringContext,
-): Body {
+): HclBody {
   const found = buildManagedPaths(step, scope, context) ?? buildLaterRemovals(step, scope, context.circuit);
   return found === undefined ? body : withAttribute(body, found);
 }
@@ -170,7 +170,7 @@ function buildForEach(
 }
 
 /** Copies the step's `when` argument and `drift` block into the body of the generated resource. */
-function withStepSettings(body: Body, when: Attribute | undefined, drift: Block | undefined): Body {
+function withStepSettings(body: HclBody, when: Attribute | undefined, drift: Block | undefined): HclBody {
   return {
     ...body,
     items: [...(when === undefined ? [] : [when]), ...body.items, ...(drift === undefined ? [] : [drift])],
@@ -184,8 +184,8 @@ function withStepSettings(body: Body, when: Attribute | undefined, drift: Block 
  */
 export function lowerHandler(
   handler: HandlerDeclaration,
-  notifying: readonly StepOrCall[],
-  position: MemberPosition,
+  notifying: readonly StepOrModuleCall[],
+  position: ExecutionOrderPosition,
   context: LoweringContext,
 ): Resource | undefined {
   const { kind, settings } = handler;
@@ -213,7 +213,11 @@ export function lowerHandler(
   };
 }
 
-const createScopeBase = ({ circuit, facts }: LoweringContext, where: string, position: MemberPosition) => ({
+const createScopeBase = (
+  { circuit, facts }: LoweringContext,
+  where: string,
+  position: ExecutionOrderPosition,
+) => ({
   circuit,
   facts,
   where,
@@ -260,7 +264,12 @@ function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
  * Copies the step's `on_remove` argument into the resource body. Reports an error if the resource type does not support
  * it, or if the nested block (such as `file`) also sets it.
  */
-function withOnRemove(body: Body, step: StepDeclaration, kind: KindDeclaration, report: Report): Body {
+function withOnRemove(
+  body: HclBody,
+  step: StepDeclaration,
+  kind: KindDeclaration,
+  report: DiagnosticCallback,
+): HclBody {
   const { onRemove } = step;
   if (onRemove === undefined) return body;
   if (!Object.hasOwn(kind.schema.attributes, onRemove.name)) {
@@ -275,24 +284,24 @@ function withOnRemove(body: Body, step: StepDeclaration, kind: KindDeclaration, 
   return withAttribute(body, onRemove);
 }
 
-const prependAttribute = (body: Body, attribute: Attribute): Body => ({
+const prependAttribute = (body: HclBody, attribute: Attribute): HclBody => ({
   ...body,
   items: [attribute, ...body.items],
 });
 
 /** Inserts an argument after the last existing argument of a body. */
-function withAttribute(body: Body, attribute: Attribute): Body {
+function withAttribute(body: HclBody, attribute: Attribute): HclBody {
   const last = body.items.findLastIndex((item) => item.kind === "attribute");
   return { ...body, items: body.items.toSpliced(last + 1, 0, attribute) };
 }
 
 function withLogin(
-  body: Body,
+  body: HclBody,
   member: StepDeclaration | HandlerDeclaration,
-  host: LoginTarget,
-  scope: Scope,
+  host: LoginTargetHost,
+  scope: CircuitNameScope,
   { circuit, secrets, report }: LoweringContext,
-): Body {
+): HclBody {
   const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
   const sources = { member: member.ssh, host, circuit: circuit.ssh };
   const entry = secrets.entry(member, sources, scope, buildAt(origin));

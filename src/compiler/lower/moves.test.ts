@@ -4,7 +4,7 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { emitHcl } from "../emit/hcl.ts";
-import type { Address } from "../model.ts";
+import type { ResourceOrModuleAddress } from "../model.ts";
 import { findEmbeddedOnlyFeatures } from "../source/embedded-only.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 
@@ -59,7 +59,8 @@ const compiled = (moved: string) => {
   return configuration;
 };
 
-const text = ({ modules, resource }: Address): string => formatAddress({ modules, ...resource! });
+const text = ({ modules, resource }: ResourceOrModuleAddress): string =>
+  formatAddress({ modules, ...resource! });
 const moves = (moved: string) =>
   compiled(moved).moved.map(({ from, to, hosts }) => [
     text(from),

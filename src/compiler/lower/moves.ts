@@ -1,8 +1,8 @@
 /**
  * @module Lowers `moved` blocks of a circuit to `moved` blocks of its resources and modules.
  */
-import type { CircuitDeclaration, CircuitMove, HostMove, MemberName } from "../declare/declaration.ts";
-import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
+import type { CircuitBlockName, CircuitDeclaration, CircuitMove, HostMove } from "../declare/declaration.ts";
+import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
 import { resourceName } from "../names.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
@@ -17,7 +17,7 @@ export function lowerMoves(
   circuit: CircuitDeclaration,
   resources: readonly Resource[],
   calls: readonly ModuleCall[],
-): readonly Moved[] {
+): readonly MovedBlock[] {
   const hostMoves = moves.filter((move) => move.of === "host");
   const next = ({ to }: HostMove, at: number): string =>
     hostMoves.slice(at + 1).find((later) => later.to === to)?.from ?? to;
@@ -38,7 +38,7 @@ export function lowerMoves(
 }
 
 /** A step, handler or module call, with the type and name that it compiles to. */
-interface CompiledMember {
+interface CompiledBlockName {
   /** The resource type, or `module` for a module call. */
   readonly type: string;
   readonly name: string;
@@ -46,9 +46,9 @@ interface CompiledMember {
 }
 
 /** A former name of a resource, with the range of the `moved` block that declares it. */
-interface FormerName {
+interface FormerResourceName {
   readonly name: string;
-  readonly range: Moved["range"];
+  readonly range: MovedBlock["range"];
 }
 
 /**
@@ -56,16 +56,16 @@ interface FormerName {
  * combinations of old and new names are covered.
  */
 function listFormerNames(
-  { type, member }: CompiledMember,
+  { type, member }: CompiledBlockName,
   moves: readonly CircuitMove[],
   circuit: CircuitDeclaration,
-): readonly FormerName[] {
+): readonly FormerResourceName[] {
   const circuitRenames = moves.filter((move) => move.of === "circuit");
   // Only consider moves within the same resource type, because a file cannot be renamed to a package, for example.
   const memberRenames = moves.filter(
     (move) => move.of === "member" && move.to.name === member && getResourceType(move.to, circuit) === type,
   );
-  const names = (own: string, range: Moved["range"] | undefined): FormerName[] =>
+  const names = (own: string, range: MovedBlock["range"] | undefined): FormerResourceName[] =>
     [...memberRenames, undefined].flatMap((move) => {
       const written = range ?? move?.block.header;
       const name = move?.of === "member" ? move.from.name : member;
@@ -78,7 +78,7 @@ function listFormerNames(
 }
 
 function getResourceType(
-  { role, name }: MemberName,
+  { role, name }: CircuitBlockName,
   { steps, handlers }: CircuitDeclaration,
 ): string | undefined {
   if (role === "module") return role;
@@ -86,14 +86,17 @@ function getResourceType(
   return members.find((member) => member.name === name)?.kind?.type;
 }
 
-const chainRenames = (former: readonly FormerName[], { type, name }: CompiledMember): readonly Moved[] =>
+const chainRenames = (
+  former: readonly FormerResourceName[],
+  { type, name }: CompiledBlockName,
+): readonly MovedBlock[] =>
   former.map(({ name: from, range }, at) => ({
     from: toAddress(type, from),
     to: toAddress(type, former[at + 1]?.name ?? name),
     range,
   }));
 
-const toAddress = (type: string, name: string): Address =>
+const toAddress = (type: string, name: string): ResourceOrModuleAddress =>
   type === "module"
     ? { modules: [{ name, key: undefined }], resource: undefined }
     : { modules: [], resource: { type, name, key: undefined } };

@@ -2,7 +2,7 @@
  * @module Adds the login secrets of all circuits to the provider's configuration.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "./build.ts";
@@ -17,7 +17,7 @@ export function mergeCircuitLogins(maps: readonly Expression[]): Expression | un
 export function withCircuitLogins(
   providers: readonly Block[],
   logins: Expression | undefined,
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly Block[] {
   if (logins === undefined) return providers;
   const attribute = buildAt(logins).attribute("circuit_logins", logins);

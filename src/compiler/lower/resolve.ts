@@ -3,33 +3,36 @@
  * reports invalid references.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
+import type { AttributeAccess, Expression, HclBody, IndexAccess } from "../../lang/hcl/tree.ts";
 import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { resourceName } from "../names.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
-import { type Builder, buildAt } from "./build.ts";
-import { type Replacer, rewriteBody, rewriteExpression } from "./rewrite.ts";
-import type { Scope, UnavailableName } from "./scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
+import { type ExpressionReplacer, rewriteBody, rewriteExpression } from "./rewrite.ts";
+import type { CircuitNameScope, OutOfScopeNameProblem } from "./scope.ts";
 import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";
 
 /** The attributes of `host` that users can refer to. The compiled host object also contains login settings. */
 const hostAttributes: readonly string[] = ["name", "address", "port", "vars", "groups", "facts"];
 
 /** Rewrites the circuit-specific references in an expression as plain OpenTofu expressions. */
-export const resolveExpression = (expression: Expression, scope: Scope, report: Report): Expression =>
-  rewriteExpression(expression, createResolver(scope, report));
+export const resolveExpression = (
+  expression: Expression,
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): Expression => rewriteExpression(expression, createResolver(scope, report));
 
-export const resolveBody = (body: Body, scope: Scope, report: Report): Body =>
+export const resolveBody = (body: HclBody, scope: CircuitNameScope, report: DiagnosticCallback): HclBody =>
   rewriteBody(body, (expression) => resolveExpression(expression, scope, report));
 
-function createResolver(scope: Scope, report: Report): Replacer {
-  const replace: Replacer = (node, bound) => {
+function createResolver(scope: CircuitNameScope, report: DiagnosticCallback): ExpressionReplacer {
+  const replace: ExpressionReplacer = (node, bound) => {
     const root = getRoot(node);
     if (root === undefined || bound.has(root.name)) return undefined;
     const resolved = resolve(node, scope, report, (inner) => rewriteExpression(inner, replace, bound));
@@ -52,8 +55,8 @@ function getRoot(node: Expression): { readonly name: string; readonly range: Sou
 
 function resolve(
   node: Expression,
-  scope: Scope,
-  report: Report,
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
   resolveInner: (expression: Expression) => Expression,
 ): Expression | undefined {
   const build = buildAt(node);
@@ -69,9 +72,9 @@ function resolve(
 function resolveRoot(
   name: string,
   range: SourceRange,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   if (name === "host") return scope.host(build);
   if (name === "step") {
@@ -97,9 +100,9 @@ function resolveRoot(
 function resolveAttribute(
   root: string,
   node: AttributeAccess,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   switch (root) {
     case "each":
@@ -124,9 +127,9 @@ function resolveAttribute(
 /** Resolves `module.NAME` to the compiled name of a module in the circuit. Returns undefined for any other module. */
 function resolveModule(
   { name, nameRange: range }: AttributeAccess,
-  { circuit, modules, where }: Scope,
-  build: Builder,
-  report: Report,
+  { circuit, modules, where }: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   if (!circuit.calls.some((call) => call.name === name)) return undefined;
   if (modules === undefined) {
@@ -157,15 +160,20 @@ function resolveModule(
 
 function resolveEach(
   node: AttributeAccess,
-  scope: Scope,
-  build: Builder,
-  report: Report,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   if ("summary" in scope.each) return reportUnavailable(scope.each, node, build, report);
   return node.name === "key" || node.name === "value" ? scope.each[node.name](build) : undefined;
 }
 
-function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report: Report): Expression {
+function resolveHost(
+  node: AttributeAccess,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
+): Expression {
   if (node.name === "name") return scope.hostName(build);
   if (node.name === "facts") {
     return "summary" in scope.facts
@@ -188,14 +196,14 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
 /**
  * Builds the value of `host.groups`. The attribute is missing if no host has groups, so it defaults to an empty list.
  */
-const buildGroups = (host: Expression, build: Builder): Expression =>
+const buildGroups = (host: Expression, build: SyntaxNodeBuilder): Expression =>
   build.call("try", build.attributeOf(host, "groups"), build.tuple([]));
 
 function reportUnavailable(
-  { code, summary, detail }: UnavailableName,
+  { code, summary, detail }: OutOfScopeNameProblem,
   range: SourceRange,
-  build: Builder,
-  report: Report,
+  build: SyntaxNodeBuilder,
+  report: DiagnosticCallback,
 ): Expression {
   report(errorDiagnostic(code, summary, detail, { range }));
   return build.broken();
@@ -207,10 +215,10 @@ function reportUnavailable(
 function resolveStepKey(
   object: Expression,
   node: AttributeAccess | IndexAccess,
-  scope: Scope,
-  build: Builder,
+  scope: CircuitNameScope,
+  build: SyntaxNodeBuilder,
   resolveInner: (expression: Expression) => Expression,
-  report: Report,
+  report: DiagnosticCallback,
 ): Expression | undefined {
   if (
     object.kind !== "attributeAccess" ||
@@ -232,7 +240,11 @@ function resolveStepKey(
   return buildInstanceWithKey(step, key, scope, build);
 }
 
-function findEarlierStep(node: AttributeAccess, scope: Scope, report: Report): StepDeclaration | undefined {
+function findEarlierStep(
+  node: AttributeAccess,
+  scope: CircuitNameScope,
+  report: DiagnosticCallback,
+): StepDeclaration | undefined {
   const found = scope.steps.get(node.name);
   if (found !== undefined) return found;
   const exists = scope.circuit.steps.some((step) => step.name === node.name);

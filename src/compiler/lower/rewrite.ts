@@ -9,9 +9,9 @@ import {
 } from "../../lang/hcl/subexpressions.ts";
 import type {
   Block,
-  Body,
   Expression,
-  For,
+  ForExpression,
+  HclBody,
   ObjectItem,
   SplatStep,
   TemplatePart,
@@ -23,12 +23,12 @@ import type {
  * @param bound the names that enclosing `for` expressions bind at this node
  * @returns the replacement, which is not traversed, or undefined to continue with the node's children
  */
-export type Replacer = (expression: Expression, bound: BoundNames) => Expression | undefined;
+export type ExpressionReplacer = (expression: Expression, bound: BoundNames) => Expression | undefined;
 
 /** Returns a copy of an expression in which nodes are replaced by the results of the callback. */
 export function rewriteExpression(
   expression: Expression,
-  replace: Replacer,
+  replace: ExpressionReplacer,
   bound: BoundNames = noBoundNames,
 ): Expression {
   const replaced = replace(expression, bound);
@@ -105,7 +105,11 @@ const rewriteSteps = (
     return step.kind === "splat" ? { ...step, steps: rewriteSteps(step.steps, rewriteChild) } : step;
   });
 
-function rewriteFor(expression: For, replace: Replacer, bound: BoundNames): For {
+function rewriteFor(
+  expression: ForExpression,
+  replace: ExpressionReplacer,
+  bound: BoundNames,
+): ForExpression {
   const inner = addBoundNames(bound, expression);
   const rewriteChild = (part: Expression): Expression => rewriteExpression(part, replace, inner);
   return {
@@ -119,13 +123,13 @@ function rewriteFor(expression: For, replace: Replacer, bound: BoundNames): For 
 
 function rewriteParts(
   parts: readonly TemplatePart[],
-  replace: Replacer,
+  replace: ExpressionReplacer,
   bound: BoundNames,
 ): readonly TemplatePart[] {
   return parts.map((part) => rewritePart(part, replace, bound));
 }
 
-function rewritePart(part: TemplatePart, replace: Replacer, bound: BoundNames): TemplatePart {
+function rewritePart(part: TemplatePart, replace: ExpressionReplacer, bound: BoundNames): TemplatePart {
   switch (part.kind) {
     case "literal":
       return part;
@@ -151,7 +155,7 @@ function rewritePart(part: TemplatePart, replace: Replacer, bound: BoundNames): 
  * Returns a copy of a body with `rewrite` applied to the expression of every argument, including those in nested
  * blocks.
  */
-export function rewriteBody(body: Body, rewrite: (expression: Expression) => Expression): Body {
+export function rewriteBody(body: HclBody, rewrite: (expression: Expression) => Expression): HclBody {
   return {
     ...body,
     items: body.items.map((item) =>

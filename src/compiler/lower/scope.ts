@@ -7,24 +7,24 @@ import {
   type CircuitDeclaration,
   listStepsAndCalls,
   type StepDeclaration,
-  type StepOrCall,
+  type StepOrModuleCall,
 } from "../declare/declaration.ts";
-import type { Builder } from "./build.ts";
+import type { SyntaxNodeBuilder } from "./build.ts";
 
 /** The error to report when a name is used in a scope where it is not available. */
-export interface UnavailableName {
+export interface OutOfScopeNameProblem {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
 
-export interface EachBuilders {
-  readonly key: (build: Builder) => Expression;
-  readonly value: (build: Builder) => Expression;
+export interface EachKeyValueBuilders {
+  readonly key: (build: SyntaxNodeBuilder) => Expression;
+  readonly value: (build: SyntaxNodeBuilder) => Expression;
 }
 
 /** The context for resolving the names in one part of a circuit. */
-export interface Scope {
+export interface CircuitNameScope {
   readonly circuit: CircuitDeclaration;
   /** The description of the enclosing block in messages, such as `step "config"`. */
   readonly where: string;
@@ -38,15 +38,15 @@ export interface Scope {
   /** The variable through which generated code accesses the current host, such as `each` in `each.value`. */
   readonly hostRoot: "each" | "host" | typeof generatedHostVariable;
   /** Builds a reference to the current host object, `{ name, address, port, …, vars }`. */
-  readonly host: (build: Builder) => Expression;
+  readonly host: (build: SyntaxNodeBuilder) => Expression;
   /** Builds a reference to the name of the current host. */
-  readonly hostName: (build: Builder) => Expression;
-  readonly each: EachBuilders | UnavailableName;
+  readonly hostName: (build: SyntaxNodeBuilder) => Expression;
+  readonly each: EachKeyValueBuilders | OutOfScopeNameProblem;
   /**
    * Builds a reference to the facts resource, whose instances are keyed by host name. If `host.facts` is not allowed in
    * this scope, this property holds the error to report instead.
    */
-  readonly facts: ((build: Builder) => Expression) | UnavailableName;
+  readonly facts: ((build: SyntaxNodeBuilder) => Expression) | OutOfScopeNameProblem;
 }
 
 /**
@@ -55,23 +55,28 @@ export interface Scope {
  */
 export const generatedHostVariable = "conn3x_host";
 
-type ScopeBase = Pick<Scope, "circuit" | "where" | "steps" | "modules" | "facts">;
+type CommonScopeFields = Pick<CircuitNameScope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
 /** The steps and modules that run earlier in the circuit and can therefore be referenced. */
-export type EarlierMembers = Pick<Scope, "steps"> & { readonly modules: ReadonlySet<string> };
+export type EarlierStepsAndModules = Pick<CircuitNameScope, "steps"> & {
+  readonly modules: ReadonlySet<string>;
+};
 
-export const indexEarlierMembers = (earlier: readonly StepOrCall[]): EarlierMembers => ({
+export const indexEarlierMembers = (earlier: readonly StepOrModuleCall[]): EarlierStepsAndModules => ({
   steps: new Map(earlier.flatMap((one) => ("call" in one ? [] : [[one.name, one] as const]))),
   modules: new Set(earlier.flatMap((one) => ("call" in one ? [one.name] : []))),
 });
 
-export const findMembersBefore = ({ block }: StepOrCall, circuit: CircuitDeclaration): EarlierMembers =>
+export const findMembersBefore = (
+  { block }: StepOrModuleCall,
+  circuit: CircuitDeclaration,
+): EarlierStepsAndModules =>
   indexEarlierMembers(listStepsAndCalls(circuit).filter((one) => one.block.start < block.start));
 
 /** Creates the scope of a resource that has one instance for each host. */
-export function createHostScope(base: ScopeBase): Scope {
-  const host = (build: Builder) => build.path("each", "value");
-  const hostName = (build: Builder) => build.path("each", "key");
+export function createHostScope(base: CommonScopeFields): CircuitNameScope {
+  const host = (build: SyntaxNodeBuilder) => build.path("each", "value");
+  const hostName = (build: SyntaxNodeBuilder) => build.path("each", "key");
   return { ...base, hostRoot: "each", host, hostName, each: { key: hostName, value: host } };
 }
 
@@ -79,7 +84,7 @@ export function createHostScope(base: ScopeBase): Scope {
  * Creates the scope of a step with `for_each`, whose instance keys are `HOST/KEY` and whose `each.value` is
  * `{ host, key, value }`.
  */
-export const createHostKeyScope = (base: ScopeBase): Scope => ({
+export const createHostKeyScope = (base: CommonScopeFields): CircuitNameScope => ({
   ...base,
   hostRoot: "each",
   host: (build) => build.path("each", "value", "host"),
@@ -92,15 +97,15 @@ export const createHostKeyScope = (base: ScopeBase): Scope => ({
 
 const hostVariable = {
   hostRoot: "host",
-  host: (build: Builder) => build.path("host"),
-  hostName: (build: Builder) => build.path("host", "name"),
+  host: (build: SyntaxNodeBuilder) => build.path("host"),
+  hostName: (build: SyntaxNodeBuilder) => build.path("host", "name"),
 } as const;
 
 /**
  * Creates the scope of a step's `for_each` argument, which is compiled into a `for` expression with the variable
  * `host`.
  */
-export const createForEachScope = (base: ScopeBase): Scope => ({
+export const createForEachScope = (base: CommonScopeFields): CircuitNameScope => ({
   ...base,
   ...hostVariable,
   each: {
@@ -115,7 +120,10 @@ export const createForEachScope = (base: ScopeBase): Scope => ({
  * Creates the scope of login secrets, which are compiled into a `for` expression with the variable `host`. They cannot
  * refer to steps or facts, because the provider is configured before any resource exists.
  */
-export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys: boolean): Scope => ({
+export const createSecretScope = (
+  base: Pick<CommonScopeFields, "circuit" | "where">,
+  ownKeys: boolean,
+): CircuitNameScope => ({
   ...base,
   ...hostVariable,
   steps: new Map(),
@@ -139,7 +147,7 @@ export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ow
  * Creates the scope for circuit-level settings, such as `ssh`, that are copied into each step and handler. In these
  * settings, `each` refers to the host even if the step sets `for_each`.
  */
-export const createCircuitScope = (member: Scope): Scope => ({
+export const createCircuitScope = (member: CircuitNameScope): CircuitNameScope => ({
   ...member,
   where: "the circuit",
   steps: new Map(),

@@ -7,8 +7,8 @@
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../names.ts";
-import type { Builder } from "./build.ts";
-import type { Scope } from "./scope.ts";
+import type { SyntaxNodeBuilder } from "./build.ts";
+import type { CircuitNameScope } from "./scope.ts";
 
 /**
  * The name of an internal variable that lets the embedded engine look up a step's instances on one host. It is indexed
@@ -23,18 +23,18 @@ export const instancesOnHostRoot = "instances on host";
 export const runOnceInstancesRoot = "instances by own key";
 
 /** Builds the embedded engine's lookup of the instances on one host. `resource` is the address within the module. */
-const buildHostLookup = (resource: string, host: Expression, build: Builder): Expression =>
+const buildHostLookup = (resource: string, host: Expression, build: SyntaxNodeBuilder): Expression =>
   build.index(build.index(build.path(instancesOnHostRoot), build.string(resource)), host);
 
 /**
  * Builds the embedded engine's lookup of the instances of a `run_once` step. `resource` is the address within the
  * module.
  */
-const buildRunOnceLookup = (resource: string, build: Builder): Expression =>
+const buildRunOnceLookup = (resource: string, build: SyntaxNodeBuilder): Expression =>
   build.index(build.path(runOnceInstancesRoot), build.string(resource));
 
 /** The parts of a scope that are needed to resolve references to steps. */
-type ReferenceScope = Pick<Scope, "circuit" | "hostName">;
+type StepReferenceScope = Pick<CircuitNameScope, "circuit" | "hostName">;
 
 /**
  * Builds a reference to a step's instance on the current host, or to a map of instances if the step sets `for_each`.
@@ -42,8 +42,8 @@ type ReferenceScope = Pick<Scope, "circuit" | "hostName">;
  */
 export function buildInstancesOnHost(
   step: StepDeclaration,
-  scope: ReferenceScope,
-  build: Builder,
+  scope: StepReferenceScope,
+  build: SyntaxNodeBuilder,
 ): Expression {
   const resource = getResourceAddress(step, scope);
   if (resource === undefined) return build.broken();
@@ -74,8 +74,8 @@ export function buildInstancesOnHost(
 export function buildInstanceWithKey(
   step: StepDeclaration,
   key: string | Expression,
-  scope: ReferenceScope,
-  build: Builder,
+  scope: StepReferenceScope,
+  build: SyntaxNodeBuilder,
 ): Expression {
   if (step.runOnce) {
     return build.index(
@@ -110,8 +110,8 @@ export interface TriggerExpressions {
  */
 export function buildStepTriggers(
   step: StepDeclaration,
-  scope: Pick<Scope, "circuit">,
-  build: Builder,
+  scope: Pick<CircuitNameScope, "circuit">,
+  build: SyntaxNodeBuilder,
 ): TriggerExpressions | undefined {
   const resource = getResourceAddress(step, scope);
   if (resource === undefined) return undefined;
@@ -152,7 +152,7 @@ function buildCollectionTriggers(
   collection: Expression,
   key: Expression,
   condition: Expression | undefined,
-  build: Builder,
+  build: SyntaxNodeBuilder,
 ): TriggerExpressions & { readonly present: Expression } {
   const parts = { ...eachInstance, collection };
   const some = condition === undefined ? parts : { ...parts, condition };
@@ -168,7 +168,7 @@ function buildCollectionTriggers(
 const eachInstance = { keyName: "k", valueName: "v" };
 
 /** Builds a condition that tests whether the instance key `k` belongs to a host. */
-const buildOnHostCondition = (host: Expression, build: Builder): Expression =>
+const buildOnHostCondition = (host: Expression, build: SyntaxNodeBuilder): Expression =>
   build.call("startswith", build.path("k"), build.template(host, "/"));
 
 /**
@@ -177,10 +177,10 @@ const buildOnHostCondition = (host: Expression, build: Builder): Expression =>
  */
 const getResourceAddress = (
   { kind, name }: StepDeclaration,
-  { circuit }: Pick<Scope, "circuit">,
+  { circuit }: Pick<CircuitNameScope, "circuit">,
 ): string | undefined => kind && `${kind.type}.${resourceName(circuit.name, name)}`;
 
-function buildResourceReference(resource: string, build: Builder): Expression {
+function buildResourceReference(resource: string, build: SyntaxNodeBuilder): Expression {
   const [type = "", name = ""] = resource.split(".");
   return build.path(type, name);
 }

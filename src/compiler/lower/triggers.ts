@@ -5,7 +5,7 @@
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { buildCallChanges } from "../calls/changes.ts";
 import { combineWithCallerCondition } from "../calls/interface.ts";
-import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
+import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { buildAt } from "./build.ts";
 import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
 
@@ -18,7 +18,7 @@ import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts"
  */
 export function buildTriggerEntry(
   circuit: CircuitDeclaration,
-  step: StepOrCall,
+  step: StepOrModuleCall,
   handler: HandlerDeclaration,
 ): Expression | undefined {
   return buildTriggers(circuit, step, handler)?.revisions;
@@ -36,7 +36,7 @@ export function buildTriggerEntry(
  */
 export function buildHandlerCondition(
   circuit: CircuitDeclaration,
-  steps: readonly StepOrCall[],
+  steps: readonly StepOrModuleCall[],
   handler: HandlerDeclaration,
 ): Expression | undefined {
   const build = buildAt(handler.nameRange);
@@ -50,7 +50,7 @@ export function buildHandlerCondition(
 
 function buildAppliesCondition(
   circuit: CircuitDeclaration,
-  step: StepOrCall,
+  step: StepOrModuleCall,
   handler: HandlerDeclaration,
 ): Expression | undefined {
   const triggers = buildTriggers(circuit, step, handler);
@@ -58,12 +58,12 @@ function buildAppliesCondition(
 }
 
 /** Checks whether a step has exactly one unconditional instance on every host of its circuit. */
-const runsOnEveryHost = (step: StepOrCall): boolean =>
+const runsOnEveryHost = (step: StepOrModuleCall): boolean =>
   !("call" in step) && step.when === undefined && step.forEach === undefined && !step.runOnce;
 
 function buildTriggers(
   circuit: CircuitDeclaration,
-  step: StepOrCall,
+  step: StepOrModuleCall,
   handler: HandlerDeclaration,
 ): TriggerExpressions | undefined {
   const build = buildAt(findNotificationRange(step, handler));
@@ -72,5 +72,5 @@ function buildTriggers(
     : buildStepTriggers(step, { circuit }, build);
 }
 
-const findNotificationRange = (step: StepOrCall, handler: HandlerDeclaration) =>
+const findNotificationRange = (step: StepOrModuleCall, handler: HandlerDeclaration) =>
   step.notify.find((one) => one.handler === handler.name)?.range ?? step.nameRange;

@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { getSourceType } from "../source/source-set.ts";
 import { overrideSources, readHeader } from "./header.ts";
-import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";
+import { type GeneratedFileAction, type GeneratedFileChanges, mayBeOutput, planOutputs } from "./outputs.ts";
 import { applyOutputPlan } from "./write-outputs.ts";
 
-export interface OrphanedOutputs extends OutputPlan {
+export interface OrphanedGeneratedFiles extends GeneratedFileChanges {
   /** The path of the directory, relative to the root module. */
   readonly directory: string;
 }
@@ -32,8 +32,8 @@ export async function removeOrphanedOutputs(
   root: string,
   compiled: ReadonlySet<string>,
   check: boolean,
-): Promise<readonly OrphanedOutputs[]> {
-  const found: OrphanedOutputs[] = [];
+): Promise<readonly OrphanedGeneratedFiles[]> {
+  const found: OrphanedGeneratedFiles[] = [];
   const visit = async (directory: string): Promise<void> => {
     // A directory that cannot be read does not belong to this configuration.
     const entries = await readdir(join(root, directory), { withFileTypes: true }).catch(() => []);
@@ -51,7 +51,7 @@ export async function removeOrphanedOutputs(
   return found;
 }
 
-async function planOrphanRemoval(directory: string, names: readonly string[]): Promise<OutputPlan> {
+async function planOrphanRemoval(directory: string, names: readonly string[]): Promise<GeneratedFileChanges> {
   const texts = new Map<string, string>();
   for (const name of names.filter(mayBeOutput)) {
     const text = await readRegular(join(directory, name)).then(String, () => undefined);
@@ -66,7 +66,7 @@ async function planOrphanRemoval(directory: string, names: readonly string[]): P
   return planOutputs(new Map(), texts);
 }
 
-const emptyPlan: OutputPlan = { actions: [] as readonly FileAction[], diagnostics: [] };
+const emptyPlan: GeneratedFileChanges = { actions: [] as readonly GeneratedFileAction[], diagnostics: [] };
 
 /** Checks whether a path exists. It does not open the file, because opening a named pipe could block forever. */
 const pathExists = (path: string): Promise<boolean> =>

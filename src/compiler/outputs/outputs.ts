@@ -2,13 +2,13 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { overrideFileName, readHeader } from "./header.ts";
 
-export type FileAction =
+export type GeneratedFileAction =
   | { readonly action: "write"; readonly name: string; readonly text: string }
   | { readonly action: "remove"; readonly name: string };
 
-export interface OutputPlan {
+export interface GeneratedFileChanges {
   /** The files to write or remove. Empty if the directory is up to date. */
-  readonly actions: readonly FileAction[];
+  readonly actions: readonly GeneratedFileAction[];
   /** The errors, such as conflicts with hand-written or edited files. A plan that has errors is not applied. */
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -26,8 +26,8 @@ export const mayBeOutput = (name: string): boolean =>
 export function planOutputs(
   outputs: ReadonlyMap<string, string>,
   existing: ReadonlyMap<string, string>,
-): OutputPlan {
-  const actions: FileAction[] = [];
+): GeneratedFileChanges {
+  const actions: GeneratedFileAction[] = [];
   const diagnostics: Diagnostic[] = [];
   for (const [name, text] of outputs) {
     const present = existing.get(name);

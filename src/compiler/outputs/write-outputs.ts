@@ -7,13 +7,13 @@ import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
-import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";
+import { type GeneratedFileAction, type GeneratedFileChanges, mayBeOutput, planOutputs } from "./outputs.ts";
 
 /** Returns the changes that {@link writeOutputs} would make, without modifying any file. */
 export async function checkOutputs(
   directory: string,
   outputs: ReadonlyMap<string, string>,
-): Promise<OutputPlan> {
+): Promise<GeneratedFileChanges> {
   const existing = new Map<string, string>();
   let currentPath = directory;
   try {
@@ -37,7 +37,7 @@ export async function checkOutputs(
 export async function writeOutputs(
   directory: string,
   outputs: ReadonlyMap<string, string>,
-): Promise<OutputPlan> {
+): Promise<GeneratedFileChanges> {
   try {
     makeDirectory(directory);
   } catch (error) {
@@ -52,9 +52,12 @@ export async function writeOutputs(
 }
 
 /** Applies a plan unless it has errors. Returns the actions that succeeded, and any errors. */
-export async function applyOutputPlan(directory: string, plan: OutputPlan): Promise<OutputPlan> {
+export async function applyOutputPlan(
+  directory: string,
+  plan: GeneratedFileChanges,
+): Promise<GeneratedFileChanges> {
   if (hasErrors(plan.diagnostics)) return { ...plan, actions: [] };
-  const done: FileAction[] = [];
+  const done: GeneratedFileAction[] = [];
   const diagnostics: Diagnostic[] = [...plan.diagnostics];
   for (const action of plan.actions) {
     const path = join(directory, action.name);

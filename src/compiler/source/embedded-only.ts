@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, formatModulePath } from "../../values/address.ts";
-import type { AnalyzerBlock, Circuit, Configuration, Removed, Resource } from "../model.ts";
+import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock, Resource } from "../model.ts";
 
 /**
  * Returns warnings for the settings and blocks that do not work when plain OpenTofu or Terraform runs the compiled
@@ -76,7 +76,7 @@ const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
     );
   });
 
-function checkRemoved({ from: { modules, resource }, range }: Removed): readonly Diagnostic[] {
+function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =
     "Plain OpenTofu and Terraform accept only whole resources and modules in a removed block, and will reject this one. To remove a single instance, take it out of its for_each or count.";

@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
-import type { Block, Body } from "../../lang/hcl/tree.ts";
+import type { Block, HclBody } from "../../lang/hcl/tree.ts";
 import { checkConfiguredPath, grantAccess } from "../../platform/files/boundary.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { compileSources } from "../compile.ts";
@@ -25,7 +25,7 @@ import {
 import { parseSources } from "./parse-sources.ts";
 import { getSourceType, isOverride, selectSourceNames } from "./source-set.ts";
 
-export interface LoadOptions {
+export interface ConfigurationLoadOptions {
   readonly kinds: KindRegistry;
   /** Whether a directory without configuration files is accepted. The default is false. */
   readonly mayBeEmpty?: boolean;
@@ -37,10 +37,12 @@ export interface LoadOptions {
  *
  * @param directory the directory as the user specified it. File names in diagnostics start with this path.
  */
-export const loadConfiguration = (directory: string, options: LoadOptions): Promise<Configuration> =>
-  loadDirectory(directory, [], { ...options, modules: new Map() });
+export const loadConfiguration = (
+  directory: string,
+  options: ConfigurationLoadOptions,
+): Promise<Configuration> => loadDirectory(directory, [], { ...options, modules: new Map() });
 
-interface Loader extends LoadOptions {
+interface ConfigurationLoader extends ConfigurationLoadOptions {
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
@@ -53,7 +55,7 @@ interface Loader extends LoadOptions {
 async function loadDirectory(
   directory: string,
   callers: readonly string[],
-  loader: Loader,
+  loader: ConfigurationLoader,
 ): Promise<Configuration> {
   const { kinds } = loader;
   const isModule = callers.length > 0;
@@ -95,7 +97,7 @@ async function loadReadyMade(
   directory: string,
   block: Block,
   trail: readonly string[],
-  loader: Loader,
+  loader: ConfigurationLoader,
 ): Promise<LoadedModule> {
   const problem = await checkReadyMade(name, findSourceExpression(block));
   if (problem !== undefined) return { problem };
@@ -107,7 +109,7 @@ async function loadModule(
   directory: string,
   block: Block,
   trail: readonly string[],
-  loader: Loader,
+  loader: ConfigurationLoader,
 ): Promise<LoadedModule> {
   const range = findSourceExpression(block) ?? block.header;
   try {
@@ -132,13 +134,13 @@ async function loadModule(
 }
 
 /** Returns the `module` blocks at the top level of a file and inside its circuits. */
-const findModuleBlocks = ({ items }: Body): readonly Block[] =>
+const findModuleBlocks = ({ items }: HclBody): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
     return item.type === "circuit" ? findModuleBlocks(item.body) : item.type === "module" ? [item] : [];
   });
 
-interface Sources {
+interface DirectorySourceFiles {
   readonly files: readonly SourceFile[];
   readonly diagnostics: Diagnostic[];
   /** Whether the directory or any of its files could not be read. */
@@ -150,7 +152,7 @@ interface Sources {
  *
  * @param mayBeEmpty whether the directory may have no configuration files, which is always the case for child modules
  */
-async function readSources(directory: string, mayBeEmpty: boolean): Promise<Sources> {
+async function readSources(directory: string, mayBeEmpty: boolean): Promise<DirectorySourceFiles> {
   const diagnostics: Diagnostic[] = [];
   const files: SourceFile[] = [];
   const names = await readSourceNames(directory, diagnostics);

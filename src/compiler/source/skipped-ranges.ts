@@ -3,7 +3,7 @@
  * cascading errors.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Body } from "../../lang/hcl/tree.ts";
+import type { Block, HclBody } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
@@ -14,9 +14,9 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
 const containers: readonly string[] = ["circuit", "locals"];
 
 /** Returns the ranges of a file that are affected by syntax errors. Further errors in these ranges are suppressed. */
-export function findGaps(body: Body): readonly SourceRange[] {
+export function findGaps(body: HclBody): readonly SourceRange[] {
   const found: SourceRange[] = [...(body.gaps ?? [])];
-  const visit = (inner: Body, headers: readonly SourceRange[]): void => {
+  const visit = (inner: HclBody, headers: readonly SourceRange[]): void => {
     for (const item of inner.items) {
       if (item.kind === "block") visitBlock(item, headers);
       else if (isInvalidExpression(item.expression)) found.push(item, item.expression);
@@ -58,7 +58,7 @@ export function mayHaveSkippedMember(
   return isOpen || labels.has(name);
 }
 
-export interface SkippedNames {
+export interface NamesInSkippedRanges {
   readonly labels: ReadonlySet<string>;
   /** Whether a skipped step or handler has an unreadable name, so that `labels` may be incomplete. */
   readonly isOpen: boolean;
@@ -72,7 +72,7 @@ export interface SkippedNames {
 export function findSkippedNames(
   { block, steps, handlers }: CircuitDeclaration,
   role?: "step" | "handler",
-): SkippedNames {
+): NamesInSkippedRanges {
   const other = role === "step" ? "handler" : role === "handler" ? "step" : undefined;
   const written = findPossibleMembers(block).filter(({ type }) => type !== other);
   const known = { step: steps, handler: handlers };

@@ -2,16 +2,16 @@
 import { basename } from "node:path";
 
 /** The type of a configuration file. `circuit` files are compiled, and `tofu` files are read directly by OpenTofu. */
-export type SourceType = "circuit" | "tofu";
+export type ConfigurationFileType = "circuit" | "tofu";
 
-const endings: readonly (readonly [string, SourceType])[] = [
+const endings: readonly (readonly [string, ConfigurationFileType])[] = [
   [".circuit.hcl", "circuit"],
   [".tf", "tofu"],
   [".tofu", "tofu"],
 ];
 
 /** Returns the type of a configuration file from its name or path, or undefined if it is not a configuration file. */
-export function getSourceType(name: string): SourceType | undefined {
+export function getSourceType(name: string): ConfigurationFileType | undefined {
   const base = basename(name);
   if (base.startsWith(".") || base.endsWith("~") || (base.startsWith("#") && base.endsWith("#")))
     return undefined;

@@ -11,7 +11,7 @@ import {
 } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { renewMatchingLogins, type WarningReporter } from "./renew-logins.ts";
 
 /**
@@ -42,7 +42,9 @@ export async function applyWithRollback(
   if (refusal !== undefined) {
     const outcome = await rollBack(session, id, seconds);
     const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal}\n${outcome}`;
-    throw new Failure(errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail));
+    throw new InstanceFailure(
+      errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
+    );
   }
   const port = access.current()?.port ?? ownPort;
   if (port !== ownPort) {

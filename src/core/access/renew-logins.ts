@@ -1,12 +1,12 @@
 /** @module Logs in again after a step has changed the login user's groups, shell, keys or sudo rules. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError, type Session, type SessionAccess } from "../../host/ssh/index.ts";
+import { HostError, type Session, type SessionLoginControl } from "../../host/ssh/index.ts";
 import type { RenewLoginsOperation } from "../../resources/framework/operation.ts";
 
 /** The callback that receives warnings, or undefined to discard them. */
-export type WarningReporter = Report | undefined;
+export type WarningReporter = DiagnosticCallback | undefined;
 
 /**
  * Reconnects the host's SSH sessions so that a change such as a new group membership takes effect. If the operation
@@ -26,10 +26,10 @@ export const renewLogins = (
  */
 export async function renewMatchingLogins(
   { login, access }: Session,
-  isAffected: (access: SessionAccess) => boolean,
+  isAffected: (access: SessionLoginControl) => boolean,
   reportWarning: WarningReporter,
 ): Promise<void> {
-  const renew = async (one: SessionAccess): Promise<void> => {
+  const renew = async (one: SessionLoginControl): Promise<void> => {
     try {
       await one.logInAgain();
     } catch (error) {

@@ -6,7 +6,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
 /**
@@ -14,7 +14,7 @@ import type { AnyStepKind } from "../read/step-facts.ts";
  * example. The lock key comes from {@link AnyStepKind.exclusive}.
  */
 export function withApplyLock<T>(
-  context: Context,
+  context: ProviderContext,
   session: Session,
   kind: AnyStepKind,
   object: PlainObject,
@@ -26,7 +26,7 @@ export function withApplyLock<T>(
 
 /** Returns the key of the lock that applying an object requires, or undefined if its kind needs no lock. */
 export function lockKey(
-  context: Context,
+  context: ProviderContext,
   session: Session,
   kind: AnyStepKind,
   object: PlainObject,

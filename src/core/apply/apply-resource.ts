@@ -6,7 +6,7 @@ import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
-import { type Context, getSession, toDiagnostic } from "../context.ts";
+import { getSession, type ProviderContext, toDiagnostic } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { extractRemovedPrivateData } from "../stored/planned-data.ts";
@@ -26,7 +26,7 @@ import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
-export async function applyResource(context: Context, request: ApplyRequest): Promise<ApplyResponse> {
+export async function applyResource(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
   const kind = context.kinds.get(request.type)!;
   if (context.stopping.aborted) return failureResponse(request, stoppedDiagnostic);
   if (kind.role === "action") return applyAction(context, kind, request);
@@ -51,7 +51,7 @@ const stoppedDiagnostic = errorDiagnostic(
  * it.
  */
 async function applyAction(
-  context: Context,
+  context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
@@ -76,7 +76,7 @@ async function applyAction(
 }
 
 async function runAction(
-  context: Context,
+  context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
   warnings: Diagnostic[],

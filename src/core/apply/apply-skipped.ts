@@ -4,7 +4,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
@@ -16,7 +16,7 @@ import { removeStep } from "./remove-step.ts";
  * as a removal. The step is then recorded as skipped in the state.
  */
 export async function applySkipped(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {

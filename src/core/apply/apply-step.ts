@@ -9,7 +9,7 @@ import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { type Context, getSession, toDiagnostic } from "../context.ts";
+import { getSession, type ProviderContext, toDiagnostic } from "../context.ts";
 import { recordAppliedMembers } from "../members/track-members.ts";
 import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -39,7 +39,7 @@ import {
   isCreate,
   readAfterApply,
   readBeforeApply,
-  type StepApply,
+  type StepApplyContext,
 } from "./converge.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./kind-inputs.ts";
 import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
@@ -50,7 +50,7 @@ import { assertUnchangedSincePlan } from "./preflight-check.ts";
  * held throughout.
  */
 export async function applyStep(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
@@ -67,7 +67,11 @@ export async function applyStep(
  * Collects the session, desired settings and progress tracking that are needed to apply one step.
  * @throws Failure if the host's address is unknown
  */
-export function createStepApply(context: Context, kind: AnyStepKind, request: ApplyRequest): StepApply {
+export function createStepApply(
+  context: ProviderContext,
+  kind: AnyStepKind,
+  request: ApplyRequest,
+): StepApplyContext {
   const warnings: Diagnostic[] = [];
   const progress = {
     done: 0,
@@ -104,7 +108,7 @@ interface InitialHostState {
   readonly recreate?: boolean;
 }
 
-async function applyLocked(work: StepApply): Promise<ApplyResponse> {
+async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
   const { context, session, kind, desired, request } = work;
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
@@ -132,7 +136,7 @@ const dropPriorIfMoved = (request: ApplyRequest, recreate = false): ApplyRequest
 
 /** Builds the apply response of a step after its operations have succeeded or failed. */
 export async function buildStepResponse(
-  work: StepApply,
+  work: StepApplyContext,
   before: InitialHostState,
   outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
@@ -172,7 +176,7 @@ export async function buildStepResponse(
  * @param before the initial state of the host, or undefined if the host could not be read
  */
 export async function buildStepFailure(
-  work: StepApply,
+  work: StepApplyContext,
   error: unknown,
   before?: InitialHostState,
 ): Promise<ApplyResponse> {
@@ -192,7 +196,7 @@ export async function buildStepFailure(
 
 /** Returns the planned private data, updated with the machine ID and the object's origin as read from the host. */
 function buildPrivateData(
-  { kind, request, desired }: StepApply,
+  { kind, request, desired }: StepApplyContext,
   before: InitialHostState | undefined,
 ): PrivateData {
   const planned = privateDataAfterApply(kind, request);
@@ -217,7 +221,7 @@ function buildPrivateData(
  * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
  * planned data is out of date, for example because an earlier step has since created the object.
  */
-export function reportBegin(work: StepApply, before: InitialHostState): void {
+export function reportBegin(work: StepApplyContext, before: InitialHostState): void {
   const { kind, request } = work;
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
@@ -294,7 +298,7 @@ const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, desired
   found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
 
 /** Checks whether a failed create has left an object behind. Returns true if the host cannot be queried. */
-async function mayExistOnHost(work: StepApply): Promise<boolean> {
+async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
   try {
     return countsAsExisting(work.kind, await readAfterApply(work, work.desired), work.desired);
   } catch {
@@ -325,7 +329,11 @@ function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcom
 }
 
 /** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
-function nextRevision(context: Context, { prior }: ApplyRequest, { outcome }: ConvergeResult): string {
+function nextRevision(
+  context: ProviderContext,
+  { prior }: ApplyRequest,
+  { outcome }: ConvergeResult,
+): string {
   const before = isNull(prior) || wasSkipped(getFields(prior)) ? null : plainObject(prior).revision;
   return outcome?.changed === false && typeof before === "string" ? before : context.generateRevision();
 }
@@ -334,7 +342,7 @@ function nextRevision(context: Context, { prior }: ApplyRequest, { outcome }: Co
  * Returns the response for a partly failed create. The object is recorded in the state so that it can be removed later.
  */
 function partialCreateResponse(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   request: ApplyRequest,
   data: PrivateData,

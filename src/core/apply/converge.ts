@@ -11,7 +11,7 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-members.ts";
 import { assertAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
@@ -20,9 +20,9 @@ import { type AnyStepKind, exactNames } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { lockKey } from "./apply-lock.ts";
-import { type EarlierCommandOptions, waitForEarlierCommands } from "./earlier-commands.ts";
+import { type RunningCommandCheckOptions, waitForEarlierCommands } from "./earlier-commands.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
-import { type Progress, performOperations } from "./perform-operations.ts";
+import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { beginWriting } from "./preflight-check.ts";
 import { determineUpdateChanges } from "./update-changes.ts";
 import { verifyObject } from "./verify-object.ts";
@@ -42,13 +42,13 @@ export const getIgnoredSettings = (
 ): ReadonlySet<string> => findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
 
 /** The inputs and progress of applying one step to one host. */
-export interface StepApply {
-  readonly context: Context;
+export interface StepApplyContext {
+  readonly context: ProviderContext;
   readonly session: Session;
   readonly kind: AnyStepKind;
   readonly desired: PlainObject;
   readonly request: ApplyRequest;
-  readonly progress: Progress & EarlierCommandOptions;
+  readonly progress: OperationRunState & RunningCommandCheckOptions;
   /** The warnings that have been collected for the response. */
   readonly warnings: Diagnostic[];
 }
@@ -77,7 +77,7 @@ export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): Pla
  * @param before the facts that were read before the apply
  * @throws Failure if an operation or the verification fails
  */
-export async function converge(work: StepApply, before: ReadResult<unknown>): Promise<ConvergeResult> {
+export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited
@@ -94,10 +94,10 @@ export const readBeforeApply = ({
   session,
   kind,
   desired,
-}: StepApply): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "act");
+}: StepApplyContext): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "act");
 
 export const readAfterApply = (
-  { context, session, kind }: StepApply,
+  { context, session, kind }: StepApplyContext,
   desired: PlainObject,
 ): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify");
 
@@ -105,7 +105,7 @@ export const readAfterApply = (
  * Computes the operations that bring the object from its observed state to the desired state. Also returns the desired
  * settings that were used.
  */
-export async function decideOperations(work: StepApply, found: ReadResult<unknown>) {
+export async function decideOperations(work: StepApplyContext, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = getStoredSettings(kind, request);
   const prior = stored && withoutSharedMembers(work, stored);
@@ -136,7 +136,7 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
  * host without the entry, such as an authorized key. The check also matches a few kinds that do not edit files, such as
  * `alternatives`.
  */
-function isPartOfChangedFile({ context, session, kind, desired }: StepApply): boolean {
+function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
   const key = kind.createsContainer && lockKey(context, session, kind, desired);
   return key !== undefined && context.changedLocks.has(key);
 }
@@ -146,7 +146,7 @@ function isPartOfChangedFile({ context, session, kind, desired }: StepApply): bo
  * the object up to date.
  */
 export function unchangedResult(
-  { kind, request }: StepApply,
+  { kind, request }: StepApplyContext,
   desired: PlainObject,
   facts: unknown,
 ): ConvergeResult {
@@ -165,7 +165,7 @@ export function unchangedResult(
  * @throws Failure if the object is not in the desired state
  */
 export const verifiedResult = (
-  { kind, request, progress }: StepApply,
+  { kind, request, progress }: StepApplyContext,
   desired: PlainObject,
   responses: readonly CommandResponse[],
   after: ReadResult<unknown>,
@@ -186,7 +186,7 @@ const isReadOnly = (operation: Operation): boolean =>
  * last operation to save a round trip.
  */
 async function performAndRead(
-  work: StepApply,
+  work: StepApplyContext,
   desired: PlainObject,
   operations: readonly Operation[],
 ): Promise<{ readonly responses: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
@@ -213,7 +213,7 @@ async function performAndRead(
  * Returns the desired settings of an existing object, adjusted so that externally managed settings keep their values on
  * the host.
  */
-function preserveIgnoredSettings({ kind, desired, request }: StepApply, facts: unknown): PlainObject {
+function preserveIgnoredSettings({ kind, desired, request }: StepApplyContext, facts: unknown): PlainObject {
   if (isCreate(request)) return desired;
   const ignored = getIgnoredSettings(kind, request);
   if (ignored.size === 0) return desired;

@@ -1,18 +1,18 @@
 import { describe, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
-import type { CommandOwner, RunRequest, Session } from "../../host/ssh/session.ts";
+import type { CommandOwnerProject, RunCommandRequest, Session } from "../../host/ssh/session.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
-import type { Failure } from "../context.ts";
+import type { InstanceFailure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { waitForEarlierCommands } from "./earlier-commands.ts";
 
 /** Creates a session that reports an earlier command as running for the given number of polls. */
 function busySession(
   times: number,
-  runner: CommandOwner = "ours",
-): { session: Session; asked: RunRequest[][] } {
-  const queries: RunRequest[][] = [];
+  runner: CommandOwnerProject = "ours",
+): { session: Session; asked: RunCommandRequest[][] } {
+  const queries: RunCommandRequest[][] = [];
   let left = times;
   return {
     asked: queries,
@@ -77,7 +77,9 @@ describe("waitForEarlierCommands", () => {
 
   test("fails soon after the earlier command's timeout has expired", async () => {
     const { session } = busySession(Number.POSITIVE_INFINITY);
-    const failure = await runWait(session, [{ ...restart, timeout: -16 }]).catch((error: Failure) => error);
+    const failure = await runWait(session, [{ ...restart, timeout: -16 }]).catch(
+      (error: InstanceFailure) => error,
+    );
     expect(failure).toMatchObject({
       diagnostic: { detail: expect.stringContaining("Stop the command on the host") },
     });
@@ -85,7 +87,7 @@ describe("waitForEarlierCommands", () => {
 
   test("stops waiting when the run is interrupted", async () => {
     const failure = await runWait(busySession(9).session, [restart], AbortSignal.abort()).catch(
-      (error: Failure) => error,
+      (error: InstanceFailure) => error,
     );
     expect(failure).toMatchObject({ diagnostic: { summary: "Run interrupted" } });
   });

@@ -3,21 +3,21 @@
  * running there.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { CommandOwner, RunRequest, Session } from "../../host/ssh/index.ts";
+import type { CommandOwnerProject, RunCommandRequest, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { toRunRequest } from "./perform-operations.ts";
 
-export interface EarlierCommandOptions {
+export interface RunningCommandCheckOptions {
   /** A name for the resource instance that stays the same across runs, if available. */
   readonly instance?: string | undefined;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
   /** Receives a warning about the earlier command after it has finished. */
-  readonly note: Report;
+  readonly note: DiagnosticCallback;
   /** The delay function, which tests replace. */
   readonly pause?: typeof defaultPause;
 }
@@ -38,7 +38,7 @@ const graceSeconds = 15;
 export async function waitForEarlierCommands(
   session: Session,
   operations: readonly Operation[],
-  { instance, stopping, note, pause = defaultPause }: EarlierCommandOptions,
+  { instance, stopping, note, pause = defaultPause }: RunningCommandCheckOptions,
 ): Promise<boolean> {
   const tracked = operations.flatMap((operation) => {
     const request = toRunRequest(operation, instance);
@@ -53,9 +53,9 @@ export async function waitForEarlierCommands(
   for (let wait = initialPollMs; ; wait = Math.min(2 * wait, maxPollMs)) {
     const seconds = (performance.now() - began) / 1000;
     if (limit !== undefined && seconds > limit)
-      throw new Failure(stillRunningError(session, owner, purposes, seconds));
+      throw new InstanceFailure(stillRunningError(session, owner, purposes, seconds));
     await pause(wait, stopping);
-    if (stopping.aborted) throw new Failure(interruptedError(session, owner, purposes));
+    if (stopping.aborted) throw new InstanceFailure(interruptedError(session, owner, purposes));
     if ((await session.findOrphanedCommand(requests)) === undefined) break;
   }
   note(waitedWarning(session, owner, purposes, (performance.now() - began) / 1000));
@@ -65,19 +65,21 @@ export async function waitForEarlierCommands(
 const getPurpose = (operation: Operation): string => ("purpose" in operation ? operation.purpose : "");
 
 /** Returns the maximum time to wait, in seconds, or undefined if any of the requests has no timeout. */
-function maxWaitSeconds({ login }: Session, requests: readonly RunRequest[]): number | undefined {
+function maxWaitSeconds({ login }: Session, requests: readonly RunCommandRequest[]): number | undefined {
   const limits = requests.map(({ timeout }) => timeout ?? login.commandTimeout);
   return limits.includes(0) ? undefined : Math.max(...limits) + graceSeconds;
 }
 
-const ownerDescriptions: Readonly<Record<CommandOwner, { readonly run: string; readonly it: string }>> = {
+const ownerDescriptions: Readonly<
+  Record<CommandOwnerProject, { readonly run: string; readonly it: string }>
+> = {
   ours: { run: "an interrupted run", it: "a command from an interrupted run" },
   others: { run: "another project's run", it: "a command from another project's run" },
 };
 
 const waitedWarning = (
   { login }: Session,
-  owner: CommandOwner,
+  owner: CommandOwnerProject,
   purposes: string,
   seconds: number,
 ): Diagnostic =>
@@ -87,7 +89,7 @@ const waitedWarning = (
     `${login.host}: ${ownerDescriptions[owner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
   );
 
-const interruptedError = ({ login }: Session, owner: CommandOwner, purposes: string): Diagnostic =>
+const interruptedError = ({ login }: Session, owner: CommandOwnerProject, purposes: string): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
     "Run interrupted",
@@ -96,7 +98,7 @@ const interruptedError = ({ login }: Session, owner: CommandOwner, purposes: str
 
 const stillRunningError = (
   { login }: Session,
-  owner: CommandOwner,
+  owner: CommandOwnerProject,
   purposes: string,
   seconds: number,
 ): Diagnostic =>

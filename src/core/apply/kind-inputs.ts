@@ -3,9 +3,9 @@ import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
-import type { PlannedData } from "../stored/planned-data.ts";
+import type { PlannedPrivateData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /**
@@ -57,10 +57,10 @@ export function withAdvisorySettings(
  * Explicit removals are listed separately from those that the plan showed as side effects.
  */
 export const getPlannedRemovals = (
-  { plannedChanges }: Context,
+  { plannedChanges }: ProviderContext,
   host: string,
   { type }: AnyStepKind,
-  { shown }: PlannedData = {},
+  { shown }: PlannedPrivateData = {},
 ): PlannedRemovals => ({
   named: plannedChanges.removedNames(host, type),
   ...(shown === undefined ? {} : { shown }),

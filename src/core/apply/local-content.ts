@@ -4,7 +4,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
 import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { hashFile } from "../read/local-files.ts";
 
 /**
@@ -17,7 +17,7 @@ export async function loadLocalContent({
 }: LocalContent): Promise<Buffer | StreamedContent> {
   const { size, now } = await inspectLocalFile(localPath);
   if (now !== sha256) {
-    throw new Failure(
+    throw new InstanceFailure(
       errorDiagnostic(
         "local-file-changed-since-plan",
         "Local file has changed since the plan",
@@ -59,8 +59,8 @@ async function inspectLocalFile(path: string): Promise<{ readonly size: number; 
   }
 }
 
-const readFailure = (path: string, error: unknown): Failure =>
-  new Failure(
+const readFailure = (path: string, error: unknown): InstanceFailure =>
+  new InstanceFailure(
     errorDiagnostic(
       "local-file-read-failed",
       "Failed to read local file",

@@ -4,7 +4,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
+import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { toDiagnostic } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
@@ -42,7 +42,7 @@ export const mayStillBeRunning = (error: unknown): boolean =>
 export function applyDiagnostic(kind: AnyStepKind, error: unknown, progress: OperationProgress): Diagnostic {
   const diagnostic = toDiagnostic(error);
   const withSentence = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
-  const isFault = error instanceof ExternalCodeError;
+  const isFault = error instanceof ThirdPartyCodeError;
   if (!hasTouchedHost(kind, error, progress))
     return isFault ? withSentence("This step made no changes to the host.") : diagnostic;
   if (isFault)

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { CommandOperation, Operation, ScriptOperation } from "../../resources/framework/operation.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { performOperations } from "./perform-operations.ts";
@@ -31,7 +31,7 @@ const command = (more: Partial<CommandOperation> = {}): CommandOperation => ({
 const failureDetail = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => expect.fail("a failure was expected"),
-    (error: unknown) => (error instanceof Failure ? error.diagnostic.detail : String(error)),
+    (error: unknown) => (error instanceof InstanceFailure ? error.diagnostic.detail : String(error)),
   );
 
 describe("performOperations", () => {
@@ -131,7 +131,9 @@ describe("performOperations", () => {
       const work = () => performOperations(scriptedSession([reply]), [one], { done: 0, isQuiet: true });
       const failure = await work().catch((error: unknown) => error);
       const detail =
-        failure instanceof Failure ? failure.diagnostic.detail : hostError(failure as HostError).detail;
+        failure instanceof InstanceFailure
+          ? failure.diagnostic.detail
+          : hostError(failure as HostError).detail;
       expect(detail).toMatch(/192\.0\.2\.1|web1/);
       expect(detail).not.toContain("s3cr3t");
     }

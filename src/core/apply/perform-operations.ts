@@ -1,12 +1,12 @@
 /** @module Runs operations on a host in order. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import {
   createRequestPipeline,
   type RequestPipeline,
-  type RunRequest,
+  type RunCommandRequest,
   type Session,
 } from "../../host/ssh/index.ts";
 import type {
@@ -18,7 +18,7 @@ import type {
 import { applyWithRollback } from "../access/apply-with-rollback.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { unwrapSettled } from "../concurrency.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import {
   immutableFileAdvice,
   isNotPermitted,
@@ -34,17 +34,17 @@ import {
 } from "../step-batch/operation-groups.ts";
 import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
-import { putFile, putNewFiles, type QueueOptions } from "./put-file.ts";
+import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
-export interface Progress extends OperationProgress {
+export interface OperationRunState extends OperationProgress {
   /** The signal that is aborted when the run is interrupted, which ends any wait operation. */
   readonly stopping?: AbortSignal;
   /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
   /** Receives the warnings of operations that succeed. */
-  readonly note?: Report;
+  readonly note?: DiagnosticCallback;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
 }
@@ -68,7 +68,7 @@ const hideIfQuiet = (isQuiet: boolean, output: string): string =>
 export async function performOperations(
   session: Session,
   operations: readonly Operation[],
-  progress: Progress,
+  progress: OperationRunState,
   onLastQueued?: () => void,
 ): Promise<readonly CommandResponse[]> {
   const responses: CommandResponse[] = [];
@@ -86,7 +86,7 @@ export async function performOperations(
 /** The operations of one step, together with their progress counters. */
 interface StepOperations {
   readonly operations: readonly Operation[];
-  readonly progress: Progress;
+  readonly progress: OperationRunState;
 }
 
 /**
@@ -119,7 +119,7 @@ export function queueOperations(
  */
 async function collectResponses(
   sent: readonly Promise<CommandResponse | undefined>[],
-  progress: Progress,
+  progress: OperationRunState,
 ): Promise<readonly CommandResponse[]> {
   const results = await Promise.allSettled(sent);
   progress.done += results.filter(({ status }) => status === "fulfilled").length;
@@ -131,8 +131,8 @@ const emptySuccess: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stde
 async function performOne(
   session: Session,
   operation: Operation,
-  progress: Progress,
-  queueing: QueueOptions,
+  progress: OperationRunState,
+  queueing: OperationPipelineOptions,
 ): Promise<CommandResponse | undefined> {
   const { stopping, isQuiet = false, instance } = progress;
   switch (operation.do) {
@@ -160,7 +160,7 @@ async function performOne(
       await renewLogins(session, operation, progress.note);
       return undefined;
     case "refuse":
-      throw new Failure(
+      throw new InstanceFailure(
         withFailureCause(
           errorDiagnostic(operation.code, operation.summary, operation.detail),
           operation.failureCause,
@@ -173,7 +173,7 @@ async function performOne(
 function reportScriptWarnings(
   { login }: Session,
   { warns }: ScriptOperation,
-  { note, isQuiet = false }: Progress,
+  { note, isQuiet = false }: OperationRunState,
   response: CommandResponse,
 ): CommandResponse {
   const errorOutput = response.stderr.toString("utf8").trim();
@@ -194,7 +194,7 @@ async function runScript(
   session: Session,
   operation: ScriptOperation,
   isQuiet: boolean,
-  { onQueued, link }: QueueOptions,
+  { onQueued, link }: OperationPipelineOptions,
 ): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
   const request = toRunRequest(operation);
@@ -267,7 +267,7 @@ function formatStreams(stdout: string, stderr: string): readonly string[] {
  * Builds the request for a command or slow script that needs a dedicated SSH channel. Returns undefined for all other
  * operations.
  */
-export function toRunRequest(operation: Operation, instance?: string): RunRequest | undefined {
+export function toRunRequest(operation: Operation, instance?: string): RunCommandRequest | undefined {
   if (operation.do !== "command" && !(operation.do === "script" && operation.dedicatedChannel))
     return undefined;
   const { timeout, work } = operation;
@@ -297,7 +297,7 @@ export function toRunRequest(operation: Operation, instance?: string): RunReques
  * Returns the `sharedWork` option, a host-wide key that prevents two Conn3x projects from running the same operation
  * concurrently.
  */
-const sharedWorkOption = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
+const sharedWorkOption = (work: string | undefined): Pick<RunCommandRequest, "sharedWork"> =>
   work === undefined ? {} : { sharedWork: [work] };
 
 /** Returns the standard error of a built-in script, or its standard output if standard error is empty. */
@@ -340,11 +340,11 @@ function operationFailure(
   { status, cause }: ReturnType<typeof getFailureStatus>,
   shown: readonly string[],
   advice: string | undefined,
-): Failure {
+): InstanceFailure {
   const hints = [
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [immutableFileAdvice] : []),
   ];
   const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
-  return new Failure(withFailureCause(error, cause));
+  return new InstanceFailure(withFailureCause(error, cause));
 }

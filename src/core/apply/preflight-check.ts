@@ -13,7 +13,7 @@ import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { isNull } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { type Context, Failure } from "../context.ts";
+import { InstanceFailure, type ProviderContext } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { readResource } from "../read/read-resource.ts";
@@ -25,7 +25,7 @@ import { getSshBlock } from "./apply-response.ts";
  * @throws Failure if the host has changed since the plan
  */
 export async function assertUnchangedSincePlan(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   session: Session,
   request: ApplyRequest,
@@ -57,7 +57,7 @@ export async function assertUnchangedSincePlan(
   const isUntouched = !context.writes.hasBegun(host);
   const changed = hostChangedError(String(kind.id.of(plainObject(prior))), differing, isUntouched);
   context.writes.refuse(host, changed);
-  throw new Failure(changed);
+  throw new InstanceFailure(changed);
 }
 
 /**
@@ -65,13 +65,13 @@ export async function assertUnchangedSincePlan(
  * instance can stop the write.
  * @throws Failure if the host has changed since the plan
  */
-export function beginWriting(context: Context, session: Session): void {
+export function beginWriting(context: ProviderContext, session: Session): void {
   assertWritesAllowed(context.writes.begin(getHostIdentity(session)));
 }
 
-/** Throws a `Failure` with the given diagnostic if writes to a host have been refused. */
+/** Throws a `InstanceFailureRecord` with the given diagnostic if writes to a host have been refused. */
 export function assertWritesAllowed(refusal: Diagnostic | undefined): void {
-  if (refusal !== undefined) throw new Failure(refusal);
+  if (refusal !== undefined) throw new InstanceFailure(refusal);
 }
 
 /**

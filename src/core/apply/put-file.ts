@@ -3,7 +3,7 @@
 import {
   HostError,
   hiddenFromLog,
-  type NewFilePut,
+  type NewFileUploadRequest,
   PipelineAbortedError,
   type PipelineSlot,
   type Session,
@@ -12,7 +12,7 @@ import type { PutOperation } from "../../resources/framework/operation.ts";
 import { loadLocalContent } from "./local-content.ts";
 
 /** Options for pipelining an operation with other requests in the host's persistent shell. */
-export interface QueueOptions {
+export interface OperationPipelineOptions {
   readonly onQueued?: (() => void) | undefined;
   readonly link?: PipelineSlot | undefined;
 }
@@ -25,7 +25,7 @@ export async function putFile(
   session: Session,
   { content, ...request }: PutOperation,
   isQuiet: boolean,
-  { onQueued, link }: QueueOptions,
+  { onQueued, link }: OperationPipelineOptions,
 ): Promise<void> {
   const written = isQuiet ? { written: hiddenFromLog } : {};
   try {
@@ -56,7 +56,7 @@ const hideValidationOutput = ({ code, host, started, failureCause }: HostError, 
  */
 export function putNewFiles(
   session: Session,
-  files: readonly NewFilePut[],
+  files: readonly NewFileUploadRequest[],
   link: PipelineSlot | undefined,
 ): readonly Promise<undefined>[] {
   const result = session.putNew(files, link);

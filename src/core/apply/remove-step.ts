@@ -8,7 +8,7 @@ import { keptResponse } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { type Context, getSession } from "../context.ts";
+import { getSession, type ProviderContext } from "../context.ts";
 import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from "../members/track-members.ts";
 import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
@@ -22,7 +22,7 @@ import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } fro
 import { waitForEarlierCommands } from "./earlier-commands.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
-import { type Progress, performOperations } from "./perform-operations.ts";
+import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
 import { verifyRemoval } from "./verify-object.ts";
 
@@ -31,7 +31,7 @@ import { verifyRemoval } from "./verify-object.ts";
  * `on_remove` setting overrides this.
  */
 export async function removeStep(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
@@ -72,7 +72,7 @@ export async function removeStep(
   }
 }
 
-interface Removal {
+interface ObjectRemovalRequest {
   readonly kind: AnyStepKind;
   readonly prior: PlainObject;
   readonly data: PrivateData;
@@ -82,9 +82,9 @@ interface Removal {
 
 /** Deletes an object while its lock is held. Returns a warning if the object had to stay on the host. */
 async function removeLocked(
-  context: Context,
-  { kind, prior, data, request, session }: Removal,
-  progress: Progress & Required<Pick<Progress, "stopping" | "note">>,
+  context: ProviderContext,
+  { kind, prior, data, request, session }: ObjectRemovalRequest,
+  progress: OperationRunState & Required<Pick<OperationRunState, "stopping" | "note">>,
 ): Promise<Diagnostic | undefined> {
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));

@@ -10,7 +10,7 @@ import { getFields } from "../../revision/proposed-object.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
-import type { SlowHasher } from "../stored/slow-hash.ts";
+import type { SecretHasher } from "../stored/slow-hash.ts";
 import { writeOnlyEdits } from "../stored/write-only.ts";
 
 /**
@@ -18,7 +18,7 @@ import { writeOnlyEdits } from "../stored/write-only.ts";
  * during planning.
  */
 export async function determineUpdateChanges(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   kind: Pick<Kind, "schema">,
   { update, config, prior, planned, plannedPrivate }: ApplyRequest,
 ): Promise<ChangeContext> {

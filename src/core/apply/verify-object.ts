@@ -9,7 +9,7 @@ import { type Difference, describeDifferences, displayName } from "../../resourc
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-facts.ts";
 
 /**
@@ -83,7 +83,7 @@ export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: Read
 
 const mismatchFailureFactory =
   (kind: AnyStepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
-  (problem: string, withoutValues = problem): Failure => {
+  (problem: string, withoutValues = problem): InstanceFailure => {
     // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =
       after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
@@ -94,7 +94,9 @@ const mismatchFailureFactory =
       ...errorDiagnostic("verification-failed", "Failed to verify the change", describe(problem)),
       ...(withoutValues !== problem && { withoutValues: describe(withoutValues) }),
     };
-    return new Failure(withFailureCause(error, after.state === "unreadable" ? after.cause : undefined));
+    return new InstanceFailure(
+      withFailureCause(error, after.state === "unreadable" ? after.cause : undefined),
+    );
   };
 
 /**

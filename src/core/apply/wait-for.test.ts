@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { WaitOperation } from "../../resources/framework/operation.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -51,7 +51,7 @@ describe("waitFor", () => {
       fakeWaitOptions(),
     );
     const failure = await work.catch((error: unknown) => error);
-    expect((failure as Failure).diagnostic.detail).toBe(
+    expect((failure as InstanceFailure).diagnostic.detail).toBe(
       "192.0.2.1: timed out after 0 s waiting for /srv/ready to exist.\nLast result: not yet\nLook there.",
     );
   });
@@ -68,7 +68,7 @@ describe("waitFor", () => {
       now += milliseconds;
     };
     await expect(waitFor(session, operation({ interval, timeout }), { pause })).rejects.toBeInstanceOf(
-      Failure,
+      InstanceFailure,
     );
     expect([now, session.log.length]).toEqual([timeout * 1000, polls]);
     now = 0;
@@ -80,7 +80,7 @@ describe("waitFor", () => {
     const probe = { type: "command", script: "x" } as const;
     const timeoutDetail = async (response: { status: number; stdout?: string; stderr?: string }) => {
       const work = waitFor(scriptedSession([response]), operation({ probe, timeout: 0 }), fakeWaitOptions());
-      return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
+      return ((await work.catch((error: unknown) => error)) as InstanceFailure).diagnostic.detail;
     };
     expect(await timeoutDetail({ status: 3, stdout: "a\nb\n", stderr: "c\n" })).toBe(
       "192.0.2.1: timed out after 0 s waiting for /srv/ready to exist.\nLast result: exit status 3\nStandard output:\n  a\n  b\nStandard error:\n  c",
@@ -91,7 +91,7 @@ describe("waitFor", () => {
   test("stops waiting when the run is interrupted", async () => {
     const session = scriptedSession([failing, failing, failing]);
     const failure = await waitFor(session, operation(), fakeWaitOptions(2)).catch((error: unknown) => error);
-    expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
+    expect((failure as InstanceFailure).diagnostic.summary).toBe("Run interrupted");
     expect(session.log).toHaveLength(2);
   });
 
@@ -102,7 +102,7 @@ describe("waitFor", () => {
       const work = waitFor(session, operation({ interval: 600, timeout: 1200 }), { stopping: stop.signal });
       setTimeout(() => stop.abort(), 50);
       const failure = await work.catch((error: unknown) => error);
-      expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
+      expect((failure as InstanceFailure).diagnostic.summary).toBe("Run interrupted");
     }
   });
 
@@ -121,7 +121,7 @@ describe("waitFor", () => {
     const session = { ...scriptedSession(), query: () => new Promise<never>(() => undefined) };
     const work = waitFor(session, operation({ timeout: 1, reconnect }), fakeWaitOptions());
     const failure = await work.catch((error: unknown) => error);
-    expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
+    expect((failure as InstanceFailure).diagnostic.detail).toContain("no response within 1 s");
   });
 
   test("limits a user's command to the remaining time, and retries it after a timeout", async () => {
@@ -183,6 +183,6 @@ describe("waitFor", () => {
       operation({ reconnect: true, timeout: 0 }),
       fakeWaitOptions(),
     );
-    await expect(work).rejects.toBeInstanceOf(Failure);
+    await expect(work).rejects.toBeInstanceOf(InstanceFailure);
   });
 });

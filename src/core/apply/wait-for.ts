@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { logOptions, queryHost } from "../hosts/query-host.ts";
 
 /**
@@ -40,16 +40,16 @@ export async function waitFor(
     if (!(response instanceof HostError)) {
       if (response.status === 0) return response;
       if (response.status === operation.fatalStatus)
-        throw new Failure(unmeetableConditionError(session, operation, response));
+        throw new InstanceFailure(unmeetableConditionError(session, operation, response));
     }
-    if (stopping?.aborted) throw new Failure(interruptedError(session, operation));
+    if (stopping?.aborted) throw new InstanceFailure(interruptedError(session, operation));
     const left = deadline - performance.now();
     if (isLast || left <= 0)
-      throw new Failure(timeoutError(session, operation, isQuiet ? undefined : response));
+      throw new InstanceFailure(timeoutError(session, operation, isQuiet ? undefined : response));
     // The last poll happens at the deadline, even if the interval is longer than the remaining time.
     isLast = left <= operation.interval * 1000;
     await pause(isLast ? left : operation.interval * 1000, stopping);
-    if (stopping?.aborted) throw new Failure(interruptedError(session, operation));
+    if (stopping?.aborted) throw new InstanceFailure(interruptedError(session, operation));
   }
 }
 

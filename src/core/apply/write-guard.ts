@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
 /** The write status of each host in a run. */
-export interface WriteGuard {
+export interface HostWriteGuard {
   /**
    * Records that a write to the host is about to start.
    * @returns the error that forbids the write, if another instance's preflight check has failed in the meantime
@@ -19,7 +19,7 @@ export interface WriteGuard {
   startOver(host: string): void;
 }
 
-export function createWriteGuard(): WriteGuard {
+export function createWriteGuard(): HostWriteGuard {
   const begun = new Set<string>();
   const refused = new Map<string, Diagnostic>();
   return {

@@ -8,7 +8,7 @@ import {
   HostError,
   hiddenFromLog,
   type Login,
-  type LogOptions,
+  type RequestLogOptions,
   type Session,
   type SessionPool,
 } from "../../host/ssh/index.ts";
@@ -17,7 +17,7 @@ import { queryUrl } from "./query-url.ts";
 
 export interface HostQueryOptions {
   /** The options that restrict how the query is logged. By default, it is logged in full. */
-  readonly written?: LogOptions;
+  readonly written?: RequestLogOptions;
   /** The signal that is aborted when the response is no longer needed. */
   readonly stopping?: AbortSignal | undefined;
   /** Whether the query counts towards the host's shared time limit for reads. Defaults to false. */
@@ -57,10 +57,10 @@ export function queryHost(
  * Log options that hide file contents in a response, because the log may be readable by users who cannot read the
  * files.
  */
-export const hiddenFileContents: LogOptions = { output: () => "(file contents hidden)" };
+export const hiddenFileContents: RequestLogOptions = { output: () => "(file contents hidden)" };
 
 /** Returns the log options for a request. If `isQuiet` is true, only its purpose is logged. */
-export const logOptions = (isQuiet: boolean, purpose: string): LogOptions =>
+export const logOptions = (isQuiet: boolean, purpose: string): RequestLogOptions =>
   isQuiet ? { ...hiddenFromLog, purpose } : { purpose };
 
 /** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */

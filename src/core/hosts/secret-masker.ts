@@ -95,13 +95,13 @@ export function createSecretMasker(
 }
 
 /** The sensitive attributes of a schema, and the nested blocks that contain sensitive attributes. */
-interface SensitivePart {
+interface SensitiveSchemaFields {
   readonly names: readonly string[];
-  readonly blocks: readonly { readonly name: string; readonly part: SensitivePart }[];
+  readonly blocks: readonly { readonly name: string; readonly part: SensitiveSchemaFields }[];
 }
 
 const sensitivePart = memoize(
-  (schema: BlockSchema): SensitivePart => ({
+  (schema: BlockSchema): SensitiveSchemaFields => ({
     names: Object.entries(schema.attributes).flatMap(([name, { sensitive }]) => (sensitive ? [name] : [])),
     blocks: Object.entries(schema.blocks).flatMap(([name, block]) => {
       const inner = sensitivePart(block);
@@ -111,7 +111,11 @@ const sensitivePart = memoize(
 );
 
 /** Appends the values of a block's sensitive attributes to `found`. For a repeated block, it visits each element. */
-function collectSensitiveValues({ names, blocks }: SensitivePart, { data }: Value, found: Value[]): void {
+function collectSensitiveValues(
+  { names, blocks }: SensitiveSchemaFields,
+  { data }: Value,
+  found: Value[],
+): void {
   if (isElements(data)) {
     for (const element of data) collectSensitiveValues({ names, blocks }, element, found);
     return;

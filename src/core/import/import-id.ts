@@ -15,7 +15,7 @@ export interface ImportTarget {
 }
 
 /** A host that is identified by its circuit and its name in that circuit. */
-export interface CircuitHost {
+export interface CircuitHostReference {
   /** The name of the circuit, optionally prefixed with the address of its module. */
   readonly circuit: string;
   readonly host: string;
@@ -38,7 +38,9 @@ export function parseSshImportId(id: string): ImportTarget | undefined {
 }
 
 /** Parses an import ID of the form `CIRCUIT/HOST:IDENTITY`. Returns undefined for any other form. */
-export function parseCircuitImportId(id: string): (CircuitHost & Pick<ImportTarget, "identity">) | undefined {
+export function parseCircuitImportId(
+  id: string,
+): (CircuitHostReference & Pick<ImportTarget, "identity">) | undefined {
   const match = /^([^/:]+)\/([A-Za-z0-9._-]+):(.+)$/.exec(id);
   if (match === null) return undefined;
   const [, circuit, host, identity] = match;

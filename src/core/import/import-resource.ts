@@ -9,7 +9,7 @@ import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries } from "../../values/walk.ts";
-import { type Context, Failure, getSession, toDiagnostic } from "../context.ts";
+import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../context.ts";
 import type { ImportedInstance } from "../provider.ts";
 import { belongsToInstance } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
@@ -30,7 +30,7 @@ export interface ImportResponse {
  *   an SSH ID, it is the block of the target instance, which supplies the settings that the ID omits.
  */
 export async function importResource(
-  context: Context,
+  context: ProviderContext,
   type: string,
   id: string,
   login?: Value,
@@ -43,7 +43,7 @@ export async function importResource(
 }
 
 async function importOne(
-  context: Context,
+  context: ProviderContext,
   type: string,
   id: string,
   login: Value | undefined,
@@ -111,7 +111,7 @@ function describeIdFormat({
  * @throws Failure if the ID is malformed, contains a password or names an unknown host
  */
 function resolveImportTarget(
-  context: Context,
+  context: ProviderContext,
   id: string,
   login: Value | undefined,
   form: string,
@@ -142,10 +142,10 @@ function resolveImportTarget(
 }
 
 /**
- * Returns an `ssh` block that refers to a host's entry in `circuit_logins`. Throws a `Failure` unless that entry has an
+ * Returns an `ssh` block that refers to a host's entry in `circuit_logins`. Throws a `InstanceFailureRecord` unless that entry has an
  * address.
  */
-function loginForCircuitHost({ configured }: Context, circuit: string, host: string): Value {
+function loginForCircuitHost({ configured }: ProviderContext, circuit: string, host: string): Value {
   const login = `${circuit}/${host}`;
   const ssh = fromPlain({ login, bastion: [] }, schemaType(sshBlock));
   const entry = findCircuitLogin(configured.now.circuitLogins, ssh);
@@ -174,8 +174,8 @@ function mergeImportLogin(target: PlainObject, configured: Value | undefined): V
 const withSsh = (state: Value, ssh: Value): Value =>
   isEntries(state.data) ? objectValue(new Map([...state.data, ["ssh", ssh]])) : state;
 
-const importFailure = (code: string, summary: string, detail: string): Failure =>
-  new Failure(errorDiagnostic(code, summary, detail));
+const importFailure = (code: string, summary: string, detail: string): InstanceFailure =>
+  new InstanceFailure(errorDiagnostic(code, summary, detail));
 
 function checkSettings({ attributes }: BlockSchema, settings: PlainObject, id: string, form = ""): void {
   for (const [name, value] of Object.entries(settings)) {

@@ -7,7 +7,7 @@
  * Records which instances of one resource type declare which list items, such as SSH keys, on one host. `owner` is
  * a string that identifies the instance.
  */
-export interface MemberRegistry {
+export interface ListItemRegistry {
   /** Sets the list items, such as SSH keys, that the instance `owner` declares. */
   declare(owner: string, members: readonly string[]): void;
   /** Finds the other instances that also declare the given list item, and returns the full list of each. */
@@ -24,7 +24,7 @@ export interface MemberRegistry {
   hasWholePlan: boolean;
 }
 
-export function createMemberRegistry(): MemberRegistry {
+export function createMemberRegistry(): ListItemRegistry {
   const owners = new Map<string, Set<string>>();
   const declared = new Map<string, readonly string[]>();
   return {

@@ -17,7 +17,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { type Context, Failure, getSession } from "../context.ts";
+import { getSession, InstanceFailure, type ProviderContext } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
@@ -25,13 +25,13 @@ import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
 /** The resource type and host whose list items, such as SSH keys, are being tracked. */
-export interface MemberScope {
-  readonly context: Context;
+export interface ListItemScope {
+  readonly context: ProviderContext;
   readonly session: Session;
   readonly kind: AnyStepKind;
 }
 
-const getRegistry = ({ context, session, kind }: MemberScope) =>
+const getRegistry = ({ context, session, kind }: ListItemScope) =>
   context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
@@ -72,7 +72,7 @@ const addedMembers = (members: readonly string[], { added, existedBefore }: Priv
  * Notes that this process performs the refresh, which means that it will also see the plan of every instance on the
  * host.
  */
-export function recordRefresh(scope: MemberScope): void {
+export function recordRefresh(scope: ListItemScope): void {
   if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
 }
 
@@ -81,7 +81,7 @@ export function recordRefresh(scope: MemberScope): void {
  * nothing if the host's address is unknown.
  */
 export function recordPlannedMembers(
-  context: Context,
+  context: ProviderContext,
   kind: Kind,
   { prior, priorPrivate, login }: PlanRequest,
   planned: Value,
@@ -99,19 +99,19 @@ export function recordPlannedMembers(
     const data = decodePrivate(kind.schema, priorPrivate);
     for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
+    if (!(error instanceof InstanceFailure)) throw error;
   }
 }
 
 /** Checks whether another instance also declares the given list item, such as an SSH key. */
-const isShared = (scope: MemberScope, prior: PlainObject, member: string): boolean =>
+const isShared = (scope: ListItemScope, prior: PlainObject, member: string): boolean =>
   getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
 
 /**
  * Removes the list items that another step also declares from the prior state, so that an update does not delete them
  * from the host.
  */
-export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
+export function withoutSharedMembers(scope: ListItemScope, prior: PlainObject): PlainObject {
   return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
 }
 
@@ -120,7 +120,7 @@ export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): Pl
  * deleted. See `Members.withDeclared`.
  */
 export function withDeclaredMembers(
-  scope: MemberScope,
+  scope: ListItemScope,
   prior: PlainObject,
   found: ReadResult<unknown>,
 ): ReadResult<unknown> {
@@ -134,7 +134,11 @@ export function withDeclaredMembers(
  * Narrows the prior state to the list items that a destroy may delete. Items that existed before Conn3x are only
  * included with `on_remove = "delete"`.
  */
-export function withRemovableMembers(scope: MemberScope, prior: PlainObject, data: PrivateData): PlainObject {
+export function withRemovableMembers(
+  scope: ListItemScope,
+  prior: PlainObject,
+  data: PrivateData,
+): PlainObject {
   const { members } = scope.kind;
   if (members === undefined) return prior;
   const declared = members.declared(prior);
@@ -147,7 +151,7 @@ export function withRemovableMembers(scope: MemberScope, prior: PlainObject, dat
 }
 
 /** Unregisters the list items of a destroyed instance. */
-export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): void {
+export function recordRemovedMembers(scope: ListItemScope, prior: PlainObject): void {
   if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }
 
@@ -159,7 +163,7 @@ export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): vo
  * @returns the private state, updated with the items that Conn3x added
  */
 export function recordAppliedMembers(
-  scope: MemberScope,
+  scope: ListItemScope,
   { prior, plannedPrivate, inheritedPrivate }: ApplyRequest,
   { before, state }: { readonly before: ReadResult<unknown>; readonly state: Value },
   data: PrivateData,

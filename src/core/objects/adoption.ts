@@ -11,7 +11,7 @@ import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { getIdentities } from "./object-identity.ts";
 
@@ -49,7 +49,7 @@ export function assertAdoptable(kind: AnyStepKind, desired: PlainObject, found: 
     belongsToInstance(kind, found.facts, desired) &&
     (kind.isPresent?.(found.facts) ?? true);
   if (exists) return;
-  throw new Failure(
+  throw new InstanceFailure(
     errorDiagnostic(
       "adoption-object-not-found",
       "Missing object to adopt",

@@ -4,17 +4,17 @@ import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { hasConflictingValues } from "./object-identity.ts";
-import { describePath, hasSensitivePath, type PathClaim } from "./path-conflicts.ts";
+import { describePath, hasSensitivePath, type PathRequirement } from "./path-conflicts.ts";
 import { describeInstance, diagnosticLocation } from "./planned-instance.ts";
 
 /**
  * Returns an error for each step that sets a mode or owner on a path that another step creates with a different mode or
  * owner.
  */
-export function findAttributeConflicts(claims: readonly PathClaim[]): readonly Diagnostic[] {
+export function findAttributeConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
   const adjusters = claims.filter(({ adjusts }) => adjusts !== undefined);
   if (adjusters.length === 0) return [];
-  const pathOnHost = ({ path, host }: PathClaim) => `${path} ${host}`;
+  const pathOnHost = ({ path, host }: PathRequirement) => `${path} ${host}`;
   // A kind's mode and owner apply only to its `path` setting, not to any other paths that it manages.
   const creators = groupBy(
     claims.filter(({ adjusts, setting }) => adjusts === undefined && setting === "path"),
@@ -30,7 +30,11 @@ export function findAttributeConflicts(claims: readonly PathClaim[]): readonly D
   );
 }
 
-function attributeConflictError(creator: PathClaim, adjuster: PathClaim, name: string): Diagnostic {
+function attributeConflictError(
+  creator: PathRequirement,
+  adjuster: PathRequirement,
+  name: string,
+): Diagnostic {
   const path = [creator, adjuster].some(hasSensitivePath) ? "the same path" : describePath(adjuster, creator);
   return errorDiagnostic(
     "conflicting-path-attributes",

@@ -16,7 +16,7 @@ import { resolvePlannedLinks } from "./planned-links.ts";
 import { findPurgeConflicts, traversesDirectory } from "./purge-conflicts.ts";
 
 /** An index of planned instances that detects conflicts as the instances are added. */
-export interface ConflictIndex {
+export interface ObjectConflictDetector {
   /**
    * Adds an instance to the index, and returns its conflicts with the instances that were added earlier.
    * @param config the instance's configuration. An instance may be planned repeatedly, so an equal configuration counts
@@ -25,14 +25,14 @@ export interface ConflictIndex {
   add(instance: PlannedInstance, config: Value): readonly Diagnostic[];
 }
 
-interface IndexEntry {
+interface ConflictDetectorEntry {
   readonly instance: PlannedInstance;
   /** A key that is equal for equal configurations. */
   readonly config: string;
 }
 
-export function createConflictIndex(): ConflictIndex {
-  const entries = new Map<string, Set<IndexEntry>>();
+export function createConflictIndex(): ObjectConflictDetector {
+  const entries = new Map<string, Set<ConflictDetectorEntry>>();
   const compact = createObjectCompactor();
   return {
     add(instance, config) {

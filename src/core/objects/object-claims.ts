@@ -6,7 +6,7 @@
  */
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
-import type { KeepReason } from "../../revision/decision.ts";
+import type { KeepOnHostReason } from "../../revision/decision.ts";
 import { getFields, isEquivalentOnHost } from "../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../revision/skip.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -16,12 +16,12 @@ import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
 import { removalDeletesData } from "./data-loss.ts";
-import { type InstanceObject, possibleIdentities } from "./object-identity.ts";
-import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
+import { type InstanceObjectIdentity, possibleIdentities } from "./object-identity.ts";
+import { getPathClaims, type PathRequirement } from "./path-conflicts.ts";
 import { isSkipped } from "./planned-instance.ts";
 
 /** The stored or planned value of a resource instance, with sensitivity marks removed. */
-export interface ManagedObject extends InstanceObject {
+export interface ManagedObject extends InstanceObjectIdentity {
   /**
    * The address of the instance or, if the address is unknown, any string that distinguishes it from other instances.
    */
@@ -31,20 +31,20 @@ export interface ManagedObject extends InstanceObject {
 }
 
 /** The reason why a removed object stays on its host. */
-export interface Retention {
+export interface ObjectRetentionReason {
   /**
    * The address of the instance that still manages the object or something inside it. It can be the removed instance's
    * own address during a replacement: either the new object is created first, or it is the same data under another
    * name.
    */
   readonly retainedBy: string;
-  readonly keeps: Extract<KeepReason, "shared" | "same_object" | "managed_contents">;
+  readonly keeps: Extract<KeepOnHostReason, "shared" | "same_object" | "managed_contents">;
 }
 
 /**
  * An index for finding removals that would delete an object that is still managed. Entries can be added in any order.
  */
-export class ObjectClaims {
+export class ManagedObjectRegistry {
   readonly #declared = new Map<string, ManagedObject[]>();
   readonly #removed = new Map<string, ManagedObject[]>();
 
@@ -75,8 +75,8 @@ export class ObjectClaims {
 export function findRetentions(
   removed: readonly (ManagedObject & { readonly isDeletedLast?: boolean })[],
   declared: readonly ManagedObject[],
-): readonly (Retention | undefined)[] {
-  const claims = new ObjectClaims();
+): readonly (ObjectRetentionReason | undefined)[] {
+  const claims = new ManagedObjectRegistry();
   for (const object of declared) claims.declare(object);
   return removed.map((object) => {
     const holders = claims
@@ -204,19 +204,19 @@ const withId = (object: ManagedObject, id: string): ManagedObject => ({
   planned: setPath(object.planned, at("id"), () => stringValue(id)),
 });
 
-const pathClaims = (object: ManagedObject): readonly PathClaim[] =>
+const pathClaims = (object: ManagedObject): readonly PathRequirement[] =>
   getPathClaims({ ...object, marks: [], subject: object });
 
-const spellings = ({ path, written }: PathClaim): readonly string[] => [path, written];
+const spellings = ({ path, written }: PathRequirement): readonly string[] => [path, written];
 
 /**
  * Returns path-based keys for a step that manages a whole file. The keys omit the resource type, so that a `file` step
  * and a `download` step with the same path match.
  */
-const fileKeys = (claim: PathClaim): readonly string[] =>
+const fileKeys = (claim: PathRequirement): readonly string[] =>
   claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);
 
-const treeKey = (path: string, { host }: PathClaim): string => `tree ${path} ${host}`;
+const treeKey = (path: string, { host }: PathRequirement): string => `tree ${path} ${host}`;
 
 const withAncestors = (path: string): readonly string[] =>
   [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));

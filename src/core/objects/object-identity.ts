@@ -25,10 +25,10 @@ import {
 } from "./planned-instance.ts";
 
 /** The type, planned value and canonical names that identify an instance's object. */
-export type InstanceObject = Pick<PlannedInstance, "type" | "planned" | "realNames">;
+export type InstanceObjectIdentity = Pick<PlannedInstance, "type" | "planned" | "realNames">;
 
 /** The name of one host object that an instance manages. */
-interface ObjectName {
+interface ManagedObjectName {
   /** The name from the configuration, in normalised form. */
   readonly written: string;
   /** A comparison key made from the object's name and the host's address. Jump hosts are ignored. */
@@ -44,7 +44,7 @@ function getObjectNames({
   type: { name, schema },
   planned,
   realNames,
-}: InstanceObject): readonly ObjectName[] {
+}: InstanceObjectIdentity): readonly ManagedObjectName[] {
   const fields = getFields(planned);
   const endpoint = fields && getEndpoint(fields.get("ssh"));
   const id = fields?.get("id")?.data;
@@ -63,14 +63,14 @@ function getObjectNames({
  * Returns a comparison key for each object that an instance manages on its host. The keys include the host's address
  * but ignore jump hosts.
  */
-export const getIdentities = (held: InstanceObject): readonly string[] =>
+export const getIdentities = (held: InstanceObjectIdentity): readonly string[] =>
   getObjectNames(held).map(({ identity }) => identity);
 
 /**
  * Returns the comparison keys for both the canonical and the configured names of an instance's objects. Both are needed
  * because another instance's names may not have been resolved on the host, as with `-refresh=false`.
  */
-export function possibleIdentities({ type, planned, realNames }: InstanceObject): readonly string[] {
+export function possibleIdentities({ type, planned, realNames }: InstanceObjectIdentity): readonly string[] {
   const written = getIdentities({ type, planned });
   const id = getFields(planned)?.get("id")?.data;
   if (realNames === undefined || typeof id !== "string") return written;

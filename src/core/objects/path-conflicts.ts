@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Endpoint, formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getJumpPathKey, type SshEndpoint } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -19,7 +19,7 @@ import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
-export interface PathClaim extends Occupant {
+export interface PathRequirement extends Occupant {
   /** The normalised path, with symbolic links resolved if the host was read. */
   readonly path: string;
   /** The normalised path, without symbolic links resolved. */
@@ -29,14 +29,14 @@ export interface PathClaim extends Occupant {
   /** The name of the setting that specifies the path. */
   readonly setting: string;
   /** The address and port of the host, for use in messages. */
-  readonly endpoint: Endpoint;
+  readonly endpoint: SshEndpoint;
   /** A key that identifies the host by its endpoint and jump path. */
   readonly host: string;
   readonly instance: PlannedInstance;
 }
 
 /** Returns one error for each path for which instances require incompatible types, such as a file and a directory. */
-export const findPathTypeConflicts = (claims: readonly PathClaim[]): readonly Diagnostic[] =>
+export const findPathTypeConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
   [
     ...groupBy([...claims, ...impliedDirectories(claims)], ({ path, host }) => `${path} ${host}`).values(),
   ].flatMap((here) => {
@@ -51,7 +51,7 @@ export const findPathTypeConflicts = (claims: readonly PathClaim[]): readonly Di
  * Finds paths that one step requires to be absent while another step manages something inside them. Each is returned as
  * an implicit directory requirement, so that the conflict is reported.
  */
-function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] {
+function impliedDirectories(claims: readonly PathRequirement[]): readonly PathRequirement[] {
   const absent = new Set(
     claims.flatMap(({ fileType, path, host }) => (fileType === "absent" ? `${path} ${host}` : [])),
   );
@@ -62,12 +62,12 @@ function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] 
       [...claim.path.matchAll(/\//g)]
         .map(({ index }) => claim.path.slice(0, index))
         .filter((path) => absent.has(`${path} ${claim.host}`))
-        .map((path): PathClaim => ({ ...claim, fileType: "directory", path, written: path })),
+        .map((path): PathRequirement => ({ ...claim, fileType: "directory", path, written: path })),
     );
 }
 
 /** Returns an error for each file that one step manages in full while another step overwrites or edits it. */
-export const findContentConflicts = (claims: readonly PathClaim[]): readonly Diagnostic[] =>
+export const findContentConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
   [...groupBy(claims, ({ path, host }) => `${path} ${host}`).values()].flatMap((here) => {
     const writer = here.find(({ whole }) => whole !== undefined);
     // Conflicts between steps of the same resource type are detected elsewhere, by comparing their settings.
@@ -80,7 +80,7 @@ export const findContentConflicts = (claims: readonly PathClaim[]): readonly Dia
     return writer === undefined || editor === undefined ? [] : [overwrittenEditError(writer, editor)];
   });
 
-function duplicateWriterError(first: PathClaim, second: PathClaim): Diagnostic {
+function duplicateWriterError(first: PathRequirement, second: PathRequirement): Diagnostic {
   const path = [first, second].some(hasSensitivePath) ? "the same file" : describePath(second, first);
   return errorDiagnostic(
     "conflicting-file-contents",
@@ -90,7 +90,7 @@ function duplicateWriterError(first: PathClaim, second: PathClaim): Diagnostic {
   );
 }
 
-function overwrittenEditError(writer: PathClaim, editor: PathClaim): Diagnostic {
+function overwrittenEditError(writer: PathRequirement, editor: PathRequirement): Diagnostic {
   const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
   const advice =
     "content_base64" in writer.instance.type.schema.attributes
@@ -105,7 +105,7 @@ function overwrittenEditError(writer: PathClaim, editor: PathClaim): Diagnostic 
 }
 
 /** Formats the path of a claim for a message, and adds the other claim's path if it is spelled differently. */
-export const describePath = ({ written }: PathClaim, other: PathClaim): string =>
+export const describePath = ({ written }: PathRequirement, other: PathRequirement): string =>
   written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
 /** Returns the value of a setting, or undefined if any part of it is unknown. */
@@ -152,7 +152,7 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting 
 }
 
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
-export function getPathClaims(instance: PlannedInstance): readonly PathClaim[] {
+export function getPathClaims(instance: PlannedInstance): readonly PathRequirement[] {
   const { type, planned, realNames } = instance;
   const occupying = getPathSettings(type.schema);
   const fields = occupying.length === 0 ? undefined : getFields(planned);
@@ -187,8 +187,8 @@ export function getPathClaims(instance: PlannedInstance): readonly PathClaim[] {
  * Checks whether two steps require incompatible file types at the same path. A symlink does not conflict with a later
  * step that follows symlinks, because that step manages the link's target.
  */
-function isIncompatible(a: PathClaim, b: PathClaim): boolean {
-  const isAny = ({ fileType }: PathClaim) => fileType === "anything" || fileType === "nothing";
+function isIncompatible(a: PathRequirement, b: PathRequirement): boolean {
+  const isAny = ({ fileType }: PathRequirement) => fileType === "anything" || fileType === "nothing";
   if (a.fileType === b.fileType || isAny(a) || isAny(b)) return false;
   const [link, other] = a.fileType === "link" ? [a, b] : [b, a];
   if (link.fileType !== "link") return true;
@@ -207,7 +207,7 @@ const occupantDescriptions: Record<Occupant["fileType"], string> = {
   absent: "absent",
 };
 
-function pathTypeConflictError(first: PathClaim, second: PathClaim): Diagnostic {
+function pathTypeConflictError(first: PathRequirement, second: PathRequirement): Diagnostic {
   const path = [first, second].some(hasSensitivePath) ? "a path" : describePath(second, first);
   return errorDiagnostic(
     "conflicting-path-types",
@@ -217,7 +217,7 @@ function pathTypeConflictError(first: PathClaim, second: PathClaim): Diagnostic 
   );
 }
 
-export const hasSensitivePath = ({ instance: { type, marks }, setting }: PathClaim): boolean =>
+export const hasSensitivePath = ({ instance: { type, marks }, setting }: PathRequirement): boolean =>
   withDerivedMarks(type.schema, marks).some(
     ({ path: [step] }) => step === undefined || ("attribute" in step && step.attribute === setting),
   );

@@ -3,12 +3,12 @@
  */
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
+import { getPathClaims, type PathRequirement } from "./path-conflicts.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /** A symbolic link that the run will create or change on a host. */
-interface PlannedLink {
-  readonly claim: PathClaim;
+interface PlannedSymlink {
+  readonly claim: PathRequirement;
   readonly target: string;
 }
 
@@ -34,14 +34,17 @@ export function resolvePlannedLinks(instances: readonly PlannedInstance[]): read
  * Returns the links that an instance will create or change. An unchanged link is omitted because the host has already
  * resolved it.
  */
-function getPlannedLinks(instance: PlannedInstance): readonly PlannedLink[] {
+function getPlannedLinks(instance: PlannedInstance): readonly PlannedSymlink[] {
   if (instance.decision?.action === "none") return [];
   return getPathClaims(instance).flatMap((claim) =>
     claim.fileType === "link" && claim.leadsTo !== undefined ? [{ claim, target: claim.leadsTo }] : [],
   );
 }
 
-function followLinks(links: readonly PlannedLink[], { written, followsLinks, instance }: PathClaim): string {
+function followLinks(
+  links: readonly PlannedSymlink[],
+  { written, followsLinks, instance }: PathRequirement,
+): string {
   let path = written;
   for (let followed = 0; followed < maxSymlinks; followed += 1) {
     const link = links.find(

@@ -13,12 +13,12 @@ import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { hideValues } from "../../values/schema/schema.ts";
-import { hasSensitivePath, knownSetting, type PathClaim } from "./path-conflicts.ts";
+import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
 import { describeInstance, diagnosticLocation, type PlannedInstance } from "./planned-instance.ts";
 
 /** A directory on one host whose contents are purged or changed recursively. */
-interface TraversedDirectory {
-  readonly claim: PathClaim;
+interface RecursivelyManagedDirectory {
+  readonly claim: PathRequirement;
   readonly by: "purge" | "recurse";
   /** The name of the setting that lists the exempt paths: `keep` or `exclude`. */
   readonly setting: string;
@@ -36,7 +36,7 @@ export const traversesDirectory = ({ type, planned }: PlannedInstance): boolean 
  * Returns one error for each directory whose purge or recursion would affect a managed path. The error names the first
  * such path.
  */
-export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagnostic[] {
+export function findPurgeConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
   const purged = claims.flatMap(getTraversedDirectories);
   if (purged.length === 0) return [];
   const byHost = groupBy(claims, ({ host }) => host);
@@ -63,10 +63,10 @@ export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagn
  * Rewrites a resolved path so that it starts with the directory's configured path. For example, `/run/app/x` becomes
  * `/var/run/app/x` if the directory is configured as `/var/run/app`.
  */
-const toTraversalPath = (path: string, { path: real, written }: PathClaim): string =>
+const toTraversalPath = (path: string, { path: real, written }: PathRequirement): string =>
   `${written}${path.slice(real.length)}`;
 
-function getTraversedDirectories(claim: PathClaim): readonly TraversedDirectory[] {
+function getTraversedDirectories(claim: PathRequirement): readonly RecursivelyManagedDirectory[] {
   const { type, planned } = claim.instance;
   if (type.schema.attributes.managed === undefined) return [];
   const by = (["purge", "recurse"] as const).find((name) => knownSetting(planned, name) === true);
@@ -118,7 +118,10 @@ function pathAndParents(path: string, directory: string): readonly string[] {
 
 const isBelow = (path: string, directory: string): boolean => path.startsWith(`${directory}/`);
 
-const sharedDirectoryError = ({ claim, setting }: TraversedDirectory, rival: PathClaim): Diagnostic =>
+const sharedDirectoryError = (
+  { claim, setting }: RecursivelyManagedDirectory,
+  rival: PathRequirement,
+): Diagnostic =>
   errorDiagnostic(
     "purge-removes-managed-path",
     "Purge would delete a managed path",
@@ -127,8 +130,8 @@ const sharedDirectoryError = ({ claim, setting }: TraversedDirectory, rival: Pat
   );
 
 function managedPathError(
-  { claim: directory, by, setting }: TraversedDirectory,
-  lost: PathClaim,
+  { claim: directory, by, setting }: RecursivelyManagedDirectory,
+  lost: PathRequirement,
 ): Diagnostic {
   const isSecret = [directory, lost].some(hasSensitivePath);
   const [from, target, name] = isSecret

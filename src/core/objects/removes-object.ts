@@ -2,7 +2,7 @@
  * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
  * the host.
  */
-import type { Decision, KeepReason } from "../../revision/decision.ts";
+import type { Decision, KeepOnHostReason } from "../../revision/decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -43,7 +43,7 @@ export function removesObject({ decision, before, after }: ObjectChange): "yes" 
  */
 export function keepObject(
   { decision, after }: Pick<ObjectChange, "decision" | "after">,
-  keeps: KeepReason,
+  keeps: KeepOnHostReason,
 ): Decision {
   const { besides: _, ...withoutSideEffects } = decision;
   // The side effects of a replacement, or of an update with an unknown `when`, may come from the new object, so they
@@ -60,7 +60,7 @@ export function getKeepReason(
   kind: AnyStepKind,
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
-): KeepReason | undefined {
+): KeepOnHostReason | undefined {
   // Kinds without `on_remove`, such as commands and facts, have no object to delete.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";

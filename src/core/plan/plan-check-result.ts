@@ -7,7 +7,7 @@ import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../..
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The information that a plan check has read from a host. */
@@ -49,7 +49,7 @@ export function getSideEffects(
  * reading the host, because the login details are not available before then.
  */
 export function getRunContext(
-  { plannedChanges }: Context,
+  { plannedChanges }: ProviderContext,
   session: Session,
 ): Pick<PlanContext, "provided" | "login"> {
   const provided = (type: string) => plannedChanges.provided(getHostIdentity(session), type);
@@ -72,7 +72,7 @@ export function getRunContext(
  * @throws HostError if the host cannot be queried
  */
 export async function checkRelatedObject(
-  { facts, plannedChanges }: Pick<Context, "facts" | "plannedChanges">,
+  { facts, plannedChanges }: Pick<ProviderContext, "facts" | "plannedChanges">,
   session: Session,
   { kind, object, about, evaluate }: HostCheck,
 ): Promise<readonly Diagnostic[]> {

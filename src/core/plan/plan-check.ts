@@ -19,7 +19,7 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
-import type { DecisionResult } from "../../revision/decide.ts";
+import type { PlanDecisionResult } from "../../revision/decide.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
@@ -27,10 +27,10 @@ import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown, rebuild } from "../../values/walk.ts";
 import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
-import { type Context, Failure, getSession, UnknownLoginFailure } from "../context.ts";
+import { getSession, InstanceFailure, type ProviderContext, UnknownLoginFailure } from "../context.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../objects.ts";
-import type { ExistingObject, ExistingObjectRequest } from "../provider.ts";
+import type { ExistingObjectRequest, ExistingObjectResponse } from "../provider.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -44,7 +44,7 @@ import {
 } from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
-export interface CheckedPlan extends DecisionResult {
+export interface PlanCheckInput extends PlanDecisionResult {
   /** The configured object in the plan's request. */
   readonly config: Value;
   readonly local: LocalFiles;
@@ -54,9 +54,9 @@ export interface CheckedPlan extends DecisionResult {
 
 /** Runs the plan checks for a planned create, update or replacement, and returns their diagnostics and findings. */
 export async function checkPlan(
-  context: Context,
+  context: ProviderContext,
   kind: Kind,
-  { planned, decision, diagnostics, config, local, prior, priorPrivate }: CheckedPlan,
+  { planned, decision, diagnostics, config, local, prior, priorPrivate }: PlanCheckInput,
 ): Promise<PlanCheckResult> {
   if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
     return emptyCheckResult;
@@ -142,7 +142,7 @@ export async function checkPlan(
  * changed.
  */
 const isNewObject = (
-  action: DecisionResult["decision"]["action"],
+  action: PlanDecisionResult["decision"]["action"],
   prior: Value,
   { id }: PlainObject,
 ): boolean =>
@@ -151,7 +151,7 @@ const isNewObject = (
   (action === "replace" && plainObject(prior).id !== id);
 
 async function checkAction(
-  context: Context,
+  context: ProviderContext,
   session: Session,
   look: HostCheck,
   others: boolean,
@@ -166,10 +166,10 @@ async function checkAction(
 
 /** Reads the host again before an apply to determine whether the object of a planned create exists. */
 export async function findExistingObject(
-  context: Context,
+  context: ProviderContext,
   kind: Kind,
   { config, planned }: ExistingObjectRequest,
-): Promise<ExistingObject> {
+): Promise<ExistingObjectResponse> {
   const session = tryGetSession(context, planned);
   if (session === undefined || "diagnostics" in session || context.failedSessions.has(session)) return {};
   const object = withWriteOnly(kind.schema, plainObject(planned), config);
@@ -189,7 +189,7 @@ export async function findExistingObject(
  * Marks the SSH session as failed and converts the error into a diagnostic. An unreachable host only produces a
  * warning, so that planning can continue.
  */
-function handleHostError(context: Context, session: Session, error: unknown): PlanCheckResult {
+function handleHostError(context: ProviderContext, session: Session, error: unknown): PlanCheckResult {
   if (!(error instanceof HostError)) throw error;
   context.failedSessions.add(session);
   if (!error.hostDown) return { diagnostics: [hostError(error)] };
@@ -200,7 +200,10 @@ function handleHostError(context: Context, session: Session, error: unknown): Pl
  * Verifies during planning that `become` works, for changes that would not otherwise contact the host. The check runs
  * once per SSH session and is batched with other queries.
  */
-async function checkPrivilegeEscalation(context: Context, session: Session): Promise<PlanCheckResult> {
+async function checkPrivilegeEscalation(
+  context: ProviderContext,
+  session: Session,
+): Promise<PlanCheckResult> {
   if (!session.login.become || context.becomeChecked.has(session)) return emptyCheckResult;
   context.becomeChecked.add(session);
   try {
@@ -212,7 +215,7 @@ async function checkPrivilegeEscalation(context: Context, session: Session): Pro
 }
 
 const readNeed = (
-  context: Context,
+  context: ProviderContext,
   session: Session,
   need: Requirement,
 ): Promise<ReadResult<RequirementFacts>> =>
@@ -289,12 +292,12 @@ function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject
  * Returns the session for a planned object, undefined if the login is still unknown, or a result with an error if the
  * login is invalid.
  */
-function tryGetSession(context: Context, planned: Value): Session | PlanCheckResult | undefined {
+function tryGetSession(context: ProviderContext, planned: Value): Session | PlanCheckResult | undefined {
   try {
     return getSession(context, getFields(planned)!.get("ssh"));
   } catch (error) {
     if (error instanceof UnknownLoginFailure) return undefined;
-    if (error instanceof Failure) return { diagnostics: [error.diagnostic] };
+    if (error instanceof InstanceFailure) return { diagnostics: [error.diagnostic] };
     throw error;
   }
 }

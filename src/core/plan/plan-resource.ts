@@ -7,7 +7,12 @@ import { hasEndpointChanged } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
-import { type DecisionInput, type DecisionResult, decide, decideDelete } from "../../revision/decide.ts";
+import {
+  decide,
+  decideDelete,
+  type PlanDecisionInput,
+  type PlanDecisionResult,
+} from "../../revision/decide.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -15,7 +20,7 @@ import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/kind-inputs.ts";
-import { type Context, toDiagnostic } from "../context.ts";
+import { type ProviderContext, toDiagnostic } from "../context.ts";
 import { recordPlannedMembers } from "../members/track-members.ts";
 import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
@@ -36,7 +41,7 @@ import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 import { checkRemoval } from "./removal-check.ts";
 
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */
-export async function planResource(context: Context, request: PlanRequest): Promise<PlanResponse> {
+export async function planResource(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
   const kind = context.kinds.get(request.type)!;
   try {
     const local: LocalFiles = isNull(request.config)
@@ -104,7 +109,7 @@ function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanReques
 function applyDeletesData(
   kind: Kind,
   config: Value,
-  { decision, planned }: DecisionResult,
+  { decision, planned }: PlanDecisionResult,
   { facts }: PlanCheckResult,
 ): boolean {
   if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
@@ -128,7 +133,7 @@ function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string
 function plannedPrivate(
   kind: Kind,
   { priorPrivate }: PlanRequest,
-  { decision, planned }: DecisionResult,
+  { decision, planned }: PlanDecisionResult,
   checkResult: PlanCheckResult,
 ): Uint8Array {
   if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
@@ -143,17 +148,17 @@ function plannedPrivate(
 }
 
 async function decideChange(
-  { hashes }: Context,
+  { hashes }: ProviderContext,
   kind: Kind,
   { config, prior, priorPrivate, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
   local: LocalFiles,
-): Promise<DecisionResult> {
+): Promise<PlanDecisionResult> {
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
   const data = decodePrivate(kind.schema, priorPrivate);
   const applied = isNull(prior) ? prior : lastApplied(prior, data);
   const tree = await readLocalTree(kind, config);
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const subject: DecisionInput = {
+  const subject: PlanDecisionInput = {
     config,
     prior,
     lastApplied: applied,

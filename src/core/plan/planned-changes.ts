@@ -3,7 +3,7 @@
  * steps provide.
  */
 import type { PlainObject } from "../../values/plain.ts";
-import { createMemberRegistry, type MemberRegistry } from "../members/member-registry.ts";
+import { createMemberRegistry, type ListItemRegistry } from "../members/member-registry.ts";
 
 /** The changes that one run plans to make on each host. */
 export interface PlannedChanges {
@@ -29,7 +29,7 @@ export interface PlannedChanges {
    * Returns the registry that tracks which steps declare which list items, such as SSH keys, for one resource type on
    * the host.
    */
-  members(host: string, type: string): MemberRegistry;
+  members(host: string, type: string): ListItemRegistry;
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
    * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
@@ -42,7 +42,7 @@ export function createPlannedChanges(): PlannedChanges {
   const byHost = new Map<string, Set<string>>();
   const [removed, provided] = [namesByKind(), namesByKind()];
   const predictions = new Map<string, PlainObject>();
-  const registries = new Map<string, MemberRegistry>();
+  const registries = new Map<string, ListItemRegistry>();
   return {
     members(host, type) {
       const key = `${host} ${type}`;

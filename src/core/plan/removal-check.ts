@@ -13,7 +13,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
-import { type Context, Failure, getSession } from "../context.ts";
+import { getSession, InstanceFailure, type ProviderContext } from "../context.ts";
 import { withRemovableMembers } from "../members/track-members.ts";
 import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
@@ -28,16 +28,16 @@ import {
   type PlanCheckResult,
 } from "./plan-check-result.ts";
 
-type Removal = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
+type RemovalPlanRequest = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
 
 /**
  * Runs the plan checks for an object that will be deleted. Connection and login failures are ignored, because the
  * refresh has already reported them.
  */
 export async function checkRemoval(
-  context: Context,
+  context: ProviderContext,
   kind: Kind,
-  { prior, priorPrivate, login, forgets, mayFollow = false }: Removal,
+  { prior, priorPrivate, login, forgets, mayFollow = false }: RemovalPlanRequest,
   decision: Decision,
   planned: Value,
 ): Promise<PlanCheckResult> {
@@ -62,22 +62,22 @@ export async function checkRemoval(
     ]);
     return { ...checkResult, diagnostics: [...checkResult.diagnostics, ...left] };
   } catch (error) {
-    if (error instanceof HostError || error instanceof Failure) return emptyCheckResult;
+    if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;
   }
 }
 
-interface StoredRemoval {
+interface StoredObjectRemoval {
   readonly stored: PlainObject;
   readonly data: PrivateData;
   readonly mayFollow: boolean;
 }
 
 async function checkAbsentState(
-  context: Context,
+  context: ProviderContext,
   kind: AnyStepKind,
   session: Session,
-  { stored, data, mayFollow }: StoredRemoval,
+  { stored, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {
   if (kind.removalSettings === undefined) return emptyCheckResult;
   const gone = kind.removalSettings(stored);

@@ -4,7 +4,7 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { type ReadResult, withRealNames } from "../../resources/framework/fact-query.ts";
-import type { Identifier } from "../../resources/framework/kind.ts";
+import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 /** The canonical object names that each host has reported. */
@@ -33,7 +33,7 @@ export const aliasKey = (id: string): string => `alias of ${id}`;
 
 /** Adds the object's canonical ID and its alias, such as a file system UUID, to the `realNames` of a read result. */
 export function withHostIds<F>(
-  identifier: Identifier | undefined,
+  identifier: InstanceIdBuilder | undefined,
   object: PlainObject,
   found: ReadResult<F>,
 ): ReadResult<F> {

@@ -9,14 +9,14 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
+  type CompositeFactQuery,
   isResponseError,
-  type Lookup,
   lookup,
-  type Query,
   type ReadPurpose,
   type ReadResult,
   ResponseError,
-  type SplitQuery,
+  type SharedFactQuery,
+  type SharedQueryLookup,
   unreadable,
   withRealNames,
 } from "../../resources/framework/fact-query.ts";
@@ -46,7 +46,7 @@ export interface FactReader {
 export type ReadableKind<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
-type AnyQuery = Query<unknown, Plain>;
+type AnyFactQuery = SharedFactQuery<unknown, Plain>;
 
 /** A query that has not been sent yet. It accumulates the paths, package names or other items to read from one host. */
 interface QueryBatch {
@@ -96,7 +96,7 @@ export function createFactReader(names: CanonicalNames = createCanonicalNames())
  */
 function createQueryBatcher() {
   const open = new Map<Session, Map<unknown, QueryBatch>>();
-  const batchFor = (session: Session, key: unknown, query: AnyQuery, acts: boolean): QueryBatch => {
+  const batchFor = (session: Session, key: unknown, query: AnyFactQuery, acts: boolean): QueryBatch => {
     const bySession = open.get(session) ?? new Map<unknown, QueryBatch>();
     open.set(session, bySession);
     const existing = bySession.get(key);
@@ -114,7 +114,7 @@ function createQueryBatcher() {
   return async <F>(
     session: Session,
     type: string,
-    { query, subject }: Lookup<F>,
+    { query, subject }: SharedQueryLookup<F>,
     key: unknown,
     acts: boolean,
   ) => {
@@ -127,19 +127,19 @@ function createQueryBatcher() {
 }
 
 async function runSplitQuery<F>(
-  { lookups, join }: SplitQuery<F>,
-  ask: (part: Lookup<unknown>) => Promise<ReadResult<unknown>>,
+  { lookups, join }: CompositeFactQuery<F>,
+  ask: (part: SharedQueryLookup<unknown>) => Promise<ReadResult<unknown>>,
 ): Promise<ReadResult<F>> {
   const results = await Promise.all(lookups.map(ask));
   try {
-    return join(<A>(part: Lookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
+    return join(<A>(part: SharedQueryLookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
   } catch (error) {
     if (!isResponseError(error)) throw error;
     return asUnreadable(error);
   }
 }
 
-type Subjects = readonly (readonly [key: string, subject: Plain])[];
+type QueriedItems = readonly (readonly [key: string, subject: Plain])[];
 
 /**
  * Reads all items of a batch, such as paths or package names, in one query. If the response cannot be parsed, each item
@@ -148,8 +148,8 @@ type Subjects = readonly (readonly [key: string, subject: Plain])[];
 async function queryWithFallback(
   session: Session,
   type: string,
-  facts: AnyQuery,
-  subjects: Subjects,
+  facts: AnyFactQuery,
+  subjects: QueriedItems,
   acts: boolean,
 ): Promise<ReadonlyMap<string, ReadResult<unknown>>> {
   try {
@@ -192,8 +192,8 @@ const trimFinalPunctuation = (text: string): string => text.replace(/[\s.\u2026]
 async function querySubjects(
   session: Session,
   type: string,
-  facts: AnyQuery,
-  subjects: Subjects,
+  facts: AnyFactQuery,
+  subjects: QueriedItems,
   acts: boolean,
 ) {
   const queried = subjects.map(([, subject]) => subject);
@@ -214,7 +214,7 @@ async function querySubjects(
 async function sendQuery(
   session: Session,
   purpose: string,
-  facts: AnyQuery,
+  facts: AnyFactQuery,
   subjects: readonly Plain[],
   acts: boolean,
 ) {

@@ -6,19 +6,19 @@ import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { performOperations } from "../apply/perform-operations.ts";
-import { type Context, Failure, getSession, toDiagnostic } from "../context.ts";
+import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
-import type { DataRequest, DataResponse } from "../provider.ts";
+import type { DataSourceReadRequest, DataSourceReadResponse } from "../provider.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
 
 /**
  * Reads a data source from its host. An unreachable host is an error, because there is no stored state to fall back on.
  */
 export async function readData(
-  context: Context,
+  context: ProviderContext,
   source: DataSource,
-  { config, sensitive = false }: DataRequest,
-): Promise<DataResponse> {
+  { config, sensitive = false }: DataSourceReadRequest,
+): Promise<DataSourceReadResponse> {
   try {
     if (isCheckoutUntrusted() && source.type !== factsData.type)
       throw untrustedFailure(
@@ -32,7 +32,7 @@ export async function readData(
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {
       const why = found.state === "absent" ? "does not exist" : found.why;
-      throw new Failure(
+      throw new InstanceFailure(
         errorDiagnostic(
           "host-read-failed",
           "Failed to read from the host",

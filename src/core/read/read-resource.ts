@@ -15,12 +15,12 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { type Context, getSession, toDiagnostic, UnknownLoginFailure } from "../context.ts";
+import { getSession, type ProviderContext, toDiagnostic, UnknownLoginFailure } from "../context.ts";
 import { hostWarning } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-members.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
-import { decodePlanned, encodePlanned, type PlannedData } from "../stored/planned-data.ts";
+import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-data.ts";
 import {
   decodePrivate,
   isAnotherMachine,
@@ -37,7 +37,7 @@ import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts
  * @param why `again` for the preflight check, which verifies that the host still matches the plan
  */
 export async function readResource(
-  context: Context,
+  context: ProviderContext,
   request: ReadRequest,
   why: "refresh" | "again" = "refresh",
 ): Promise<ReadResponse> {
@@ -154,7 +154,7 @@ const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => 
 const isPartlyCreated = (
   kind: AnyStepKind,
   data: PrivateData,
-  planned: PlannedData,
+  planned: PlannedPrivateData,
   found: ReadResult<unknown>,
 ): boolean =>
   planned.creating !== undefined &&
@@ -167,7 +167,7 @@ const isPartlyCreated = (
  * unreadable object keeps its stored state.
  */
 async function buildReadResponse(
-  { hashes }: Context,
+  { hashes }: ProviderContext,
   request: ReadRequest,
   kind: AnyStepKind,
   { applied, data }: { readonly applied: Value; readonly data: PrivateData },

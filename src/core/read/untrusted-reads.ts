@@ -9,7 +9,7 @@ import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { Failure } from "../context.ts";
+import { InstanceFailure } from "../context.ts";
 import type { FactReader, ReadableKind } from "./fact-reader.ts";
 
 /**
@@ -19,8 +19,8 @@ import type { FactReader, ReadableKind } from "./fact-reader.ts";
 const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_option", "conn3x_sudoers"];
 
 /** Creates the error for something that `-untrusted` forbids. @param reason a clause without a full stop */
-export const untrustedFailure = (reason: string): Failure =>
-  new Failure(
+export const untrustedFailure = (reason: string): InstanceFailure =>
+  new InstanceFailure(
     errorDiagnostic(
       "untrusted-read",
       "Not allowed with -untrusted",
@@ -30,7 +30,7 @@ export const untrustedFailure = (reason: string): Failure =>
 
 /**
  * Wraps a fact reader to enforce `-untrusted`. During a refresh, a forbidden read reports the object as unreadable. At
- * any other time, it throws a `Failure`.
+ * any other time, it throws a `InstanceFailureRecord`.
  */
 export const restrictReads = (reader: FactReader): FactReader => ({
   async read(session, kind, object, look) {

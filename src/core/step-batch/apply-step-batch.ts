@@ -6,13 +6,13 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { buildStepFailure, buildStepResponse, reportBegin } from "../apply/apply-step.ts";
-import { readBeforeApply, type StepApply } from "../apply/converge.ts";
+import { readBeforeApply, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
-import type { Context } from "../context.ts";
+import type { ProviderContext } from "../context.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
-import { type BatchMember, decideMembers, selectCandidates } from "./batch-members.ts";
-import { applyAsPipeline, type MemberOutcome } from "./pipeline.ts";
+import { type BatchedStep, decideMembers, selectCandidates } from "./batch-members.ts";
+import { applyAsPipeline, type BatchedStepOutcome } from "./pipeline.ts";
 import { applyAsTransaction } from "./transaction.ts";
 
 /**
@@ -20,7 +20,7 @@ import { applyAsTransaction } from "./transaction.ts";
  * is reported to the listener.
  */
 export async function applyStepBatch(
-  context: Context,
+  context: ProviderContext,
   requests: readonly ApplyRequest[],
   listener: StepBatchListener,
 ): Promise<void> {
@@ -30,7 +30,7 @@ export async function applyStepBatch(
   await context.locks.withLock(keys, () => applyLocked(steps, listener));
 }
 
-async function applyLocked(steps: readonly StepApply[], listener: StepBatchListener): Promise<void> {
+async function applyLocked(steps: readonly StepApplyContext[], listener: StepBatchListener): Promise<void> {
   const first = steps[0]!;
   const { context, session, kind } = first;
   const [read, machine] = await Promise.all([
@@ -54,8 +54,8 @@ async function applyLocked(steps: readonly StepApply[], listener: StepBatchListe
 }
 
 async function reportOutcomes(
-  members: readonly BatchMember[],
-  outcomes: AsyncIterable<MemberOutcome>,
+  members: readonly BatchedStep[],
+  outcomes: AsyncIterable<BatchedStepOutcome>,
   machine: string | undefined,
   listener: StepBatchListener,
 ): Promise<void> {

@@ -4,22 +4,25 @@ import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts"
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
-import { decideOperations, type StepApply } from "../apply/converge.ts";
-import { type Context, Failure } from "../context.ts";
+import { decideOperations, type StepApplyContext } from "../apply/converge.ts";
+import { InstanceFailure, type ProviderContext } from "../context.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { prepareForPipeline } from "./pipeline-operations.ts";
 
 /** A step in a step batch, together with its operations. */
-export interface BatchMember extends PreparedBatchStep {
-  readonly work: StepApply;
+export interface BatchedStep extends PreparedBatchStep {
+  readonly work: StepApplyContext;
 }
 
 /**
  * Returns the leading steps of the list that may be batched together. This is a preliminary selection that does not
  * read the host.
  */
-export function selectCandidates(context: Context, requests: readonly ApplyRequest[]): readonly StepApply[] {
-  const steps: StepApply[] = [];
+export function selectCandidates(
+  context: ProviderContext,
+  requests: readonly ApplyRequest[],
+): readonly StepApplyContext[] {
+  const steps: StepApplyContext[] = [];
   for (const request of requests) {
     const work = toCandidate(context, request);
     if (work === undefined || work.session !== (steps[0] ?? work).session) break;
@@ -28,7 +31,7 @@ export function selectCandidates(context: Context, requests: readonly ApplyReque
   return steps;
 }
 
-function toCandidate(context: Context, request: ApplyRequest): StepApply | undefined {
+function toCandidate(context: ProviderContext, request: ApplyRequest): StepApplyContext | undefined {
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
     return undefined;
@@ -41,7 +44,7 @@ function toCandidate(context: Context, request: ApplyRequest): StepApply | undef
   try {
     return createStepApply(context, kind, request);
   } catch (error) {
-    if (error instanceof Failure) return undefined;
+    if (error instanceof InstanceFailure) return undefined;
     throw error;
   }
 }
@@ -51,10 +54,10 @@ function toCandidate(context: Context, request: ApplyRequest): StepApply | undef
  * @param found the facts for each step, read before any of the steps was applied
  */
 export async function decideMembers(
-  steps: readonly StepApply[],
+  steps: readonly StepApplyContext[],
   found: readonly ReadResult<unknown>[],
-): Promise<readonly BatchMember[]> {
-  const members: BatchMember[] = [];
+): Promise<readonly BatchedStep[]> {
+  const members: BatchedStep[] = [];
   for (const [i, work] of steps.entries()) {
     const changing = members.filter(({ operations }) => operations.length > 0);
     // If determining the operations fails, the step is applied alone later and reports the error then.
@@ -66,10 +69,10 @@ export async function decideMembers(
 }
 
 async function decideMember(
-  work: StepApply,
+  work: StepApplyContext,
   read: ReadResult<unknown>,
-  earlier: readonly BatchMember[],
-): Promise<BatchMember | undefined> {
+  earlier: readonly BatchedStep[],
+): Promise<BatchedStep | undefined> {
   const { type, batch: batching, exclusive } = work.kind;
   const key = exclusive?.(work.desired) ?? "";
   const found = batching!.predict({ type, key, desired: work.desired, found: read }, earlier);

@@ -2,17 +2,17 @@
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
-import type { BatchMember } from "./batch-members.ts";
+import type { BatchedStep } from "./batch-members.ts";
 
-export interface BatchWrite {
+export interface MergedFileWrite {
   /** The steps that share this write, in order. */
-  readonly members: readonly [BatchMember, ...BatchMember[]];
+  readonly members: readonly [BatchedStep, ...BatchedStep[]];
   /** The operations that apply the changes of all steps in this write. */
   readonly operations: readonly Operation[];
 }
 
 /** Returns the writes for a step batch, in order. Steps without changes are omitted. */
-export async function planWrites(members: readonly BatchMember[]): Promise<readonly BatchWrite[]> {
+export async function planWrites(members: readonly BatchedStep[]): Promise<readonly MergedFileWrite[]> {
   const changing = members.filter(({ operations }) => operations.length > 0);
   const runs = adjacentGroups(changing, (run, next) =>
     changesOnlyContent(getSinglePut(run[0]), getSinglePut(next)),
@@ -23,12 +23,12 @@ export async function planWrites(members: readonly BatchMember[]): Promise<reado
   return writes.flat();
 }
 
-const separateWrite = (member: BatchMember): BatchWrite => ({
+const separateWrite = (member: BatchedStep): MergedFileWrite => ({
   members: [member],
   operations: member.operations,
 });
 
-const getSinglePut = ({ operations: [first, ...more] }: BatchMember): PutOperation | undefined =>
+const getSinglePut = ({ operations: [first, ...more] }: BatchedStep): PutOperation | undefined =>
   first?.do === "put" && more.length === 0 ? first : undefined;
 
 /**
@@ -45,10 +45,10 @@ const changesOnlyContent = (first: PutOperation | undefined, later: PutOperation
  * Merges the edits of several steps into one write. Returns undefined if a later edit undoes an earlier one, because
  * each step is verified against the final content.
  */
-async function mergeWrites(members: BatchWrite["members"]): Promise<BatchWrite | undefined> {
+async function mergeWrites(members: MergedFileWrite["members"]): Promise<MergedFileWrite | undefined> {
   if (members.length === 1) return undefined;
   const [first, last] = [members[0], members.at(-1)!];
-  const isPreserved = async (member: BatchMember): Promise<boolean> => {
+  const isPreserved = async (member: BatchedStep): Promise<boolean> => {
     const found = member.work.kind.batch!.predict(member, [last]);
     return found !== undefined && (await decideOperations(member.work, found)).operations.length === 0;
   };

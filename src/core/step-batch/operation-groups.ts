@@ -1,6 +1,6 @@
 /** @module Groups operations that can share a round trip or a single request. */
 
-import type { NewFilePut } from "../../host/ssh/index.ts";
+import type { NewFileUploadRequest } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { isInlinePut } from "./pipeline-operations.ts";
@@ -25,7 +25,7 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
 /** Groups operations into requests. Each request holds either one operation or several small new files. */
 export function groupIntoRequests<T extends { readonly operation: Operation }>(
   all: readonly T[],
-): readonly (T | { readonly files: readonly NewFilePut[] })[] {
+): readonly (T | { readonly files: readonly NewFileUploadRequest[] })[] {
   const sized = all.map((one) => {
     const file = isInlinePut(one.operation) && one.operation.isNew ? one.operation : undefined;
     return { one, file, bytes: file?.content.length ?? Infinity };

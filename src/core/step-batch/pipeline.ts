@@ -9,14 +9,14 @@ import { resolveLockKey } from "../../resources/framework/step-batch.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
 import { queueOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
-import type { BatchMember } from "./batch-members.ts";
-import { type BatchWrite, planWrites } from "./merge-writes.ts";
+import type { BatchedStep } from "./batch-members.ts";
+import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
 /** The result of applying one step of a batch, or undefined if the step was not started. */
-export type MemberOutcome = PromiseSettledResult<ConvergeResult> | undefined;
+export type BatchedStepOutcome = PromiseSettledResult<ConvergeResult> | undefined;
 
 /** Applies the steps of a batch as a pipeline, and yields the outcome of each step in order as the responses arrive. */
-export async function* applyAsPipeline(members: readonly BatchMember[]): AsyncIterable<MemberOutcome> {
+export async function* applyAsPipeline(members: readonly BatchedStep[]): AsyncIterable<BatchedStepOutcome> {
   const results = await sendWrites(await planWrites(members));
   let isBroken = false;
   for (const member of members) {
@@ -32,10 +32,10 @@ export async function* applyAsPipeline(members: readonly BatchMember[]): AsyncIt
 }
 
 async function sendWrites(
-  writes: readonly BatchWrite[],
-): Promise<ReadonlyMap<BatchMember, Promise<PromiseSettledResult<ConvergeResult>>>> {
+  writes: readonly MergedFileWrite[],
+): Promise<ReadonlyMap<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>> {
   const chain = createRequestPipeline();
-  const results = new Map<BatchMember, Promise<PromiseSettledResult<ConvergeResult>>>();
+  const results = new Map<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>();
   for (const group of groupForVerification(writes)) {
     const jobs = group.map(({ members: [first], operations }) => ({
       operations,
@@ -55,7 +55,7 @@ async function sendWrites(
 }
 
 async function verify(
-  { work, desired }: BatchMember,
+  { work, desired }: BatchedStep,
   performed: Promise<readonly CommandResponse[]>,
 ): Promise<ConvergeResult> {
   const after = readAfterApply(work, desired);
@@ -67,7 +67,7 @@ async function verify(
  * Waits for the merged file write that contains this step's edit. If that write fails, the error is attributed to the
  * first step in the merge, and this step is reported as not started.
  */
-async function awaitSharedWrite({ work }: BatchMember, performed: Promise<readonly CommandResponse[]>) {
+async function awaitSharedWrite({ work }: BatchedStep, performed: Promise<readonly CommandResponse[]>) {
   const responses = await performed.catch((error: unknown) => {
     throw error instanceof HostError && error.started
       ? error
@@ -81,8 +81,8 @@ async function awaitSharedWrite({ work }: BatchMember, performed: Promise<readon
  * Groups the writes that one read can verify. A second write to the same file starts a new group, so that the first
  * write is verified before it is replaced.
  */
-function groupForVerification(writes: readonly BatchWrite[]): readonly (readonly BatchWrite[])[] {
-  const groups: Map<string, BatchWrite>[] = [];
+function groupForVerification(writes: readonly MergedFileWrite[]): readonly (readonly MergedFileWrite[])[] {
+  const groups: Map<string, MergedFileWrite>[] = [];
   for (const write of writes) {
     const key = resolveLockKey(write.members[0]);
     if (groups.at(-1)?.has(key) ?? true) groups.push(new Map());

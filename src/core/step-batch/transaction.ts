@@ -10,21 +10,23 @@ import {
   decideOperations,
   readAfterApply,
   readBeforeApply,
-  type StepApply,
+  type StepApplyContext,
   verifiedResult,
 } from "../apply/converge.ts";
 import { waitForEarlierCommands } from "../apply/earlier-commands.ts";
 import { performOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
-import { Failure } from "../context.ts";
-import type { BatchMember } from "./batch-members.ts";
-import type { MemberOutcome } from "./pipeline.ts";
+import { InstanceFailure } from "../context.ts";
+import type { BatchedStep } from "./batch-members.ts";
+import type { BatchedStepOutcome } from "./pipeline.ts";
 
 /**
  * Applies the steps of a batch as one transaction, and yields the outcome of each step in order. At least two steps
  * must have operations.
  */
-export async function* applyAsTransaction(members: readonly BatchMember[]): AsyncIterable<MemberOutcome> {
+export async function* applyAsTransaction(
+  members: readonly BatchedStep[],
+): AsyncIterable<BatchedStepOutcome> {
   const merged = await settle(performMerged(members.filter(({ operations }) => operations.length > 0)));
   // The connection was lost or the run was interrupted, so the result of every step is unknown.
   if (merged.status === "rejected") return yield* members.map(() => merged);
@@ -41,7 +43,7 @@ export async function* applyAsTransaction(members: readonly BatchMember[]): Asyn
   let hasFailed = false;
   for (const [i, { work, operations }] of members.entries()) {
     const value = done[i];
-    let outcome: MemberOutcome;
+    let outcome: BatchedStepOutcome;
     if (hasFailed) outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
     else if (unexplained && operations.length > 0) outcome = { status: "rejected", reason: unexplained };
     else if (value) outcome = { status: "fulfilled", value };
@@ -52,7 +54,7 @@ export async function* applyAsTransaction(members: readonly BatchMember[]): Asyn
 }
 
 /** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
-async function performMerged(members: readonly BatchMember[]): Promise<Failure | undefined> {
+async function performMerged(members: readonly BatchedStep[]): Promise<InstanceFailure | undefined> {
   const { session, kind, progress } = members[0]!.work;
   const operations = kind.batch!.merge!(members);
   await waitForEarlierCommands(session, operations, progress);
@@ -60,7 +62,7 @@ async function performMerged(members: readonly BatchMember[]): Promise<Failure |
     await performOperations(session, operations, progress);
     return undefined;
   } catch (error) {
-    if (error instanceof Failure) return error;
+    if (error instanceof InstanceFailure) return error;
     throw error;
   } finally {
     for (const { work } of members) work.progress.done++;
@@ -69,12 +71,12 @@ async function performMerged(members: readonly BatchMember[]): Promise<Failure |
 
 /** Returns the verified result of a step, or undefined if the step still needs operations. */
 async function resultIfConverged(
-  { work, desired }: BatchMember,
+  { work, desired }: BatchedStep,
   after: ReadResult<unknown>,
 ): Promise<ConvergeResult | undefined> {
   const { operations } = await decideOperations(work, after);
   return operations.length === 0 ? verifiedResult(work, desired, [], after) : undefined;
 }
 
-const applyAlone = async (work: StepApply): Promise<ConvergeResult> =>
+const applyAlone = async (work: StepApplyContext): Promise<ConvergeResult> =>
   converge(work, await readBeforeApply(work));

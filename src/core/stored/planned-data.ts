@@ -18,7 +18,7 @@ import {
 } from "./private-data.ts";
 
 /** Private data that the plan passes to the apply, for decisions that are not visible in the planned values. */
-export interface PlannedData {
+export interface PlannedPrivateData {
   /** The `id` of the object that is being created. */
   readonly creating?: string;
   /** Whether an interrupted run had started this create, and so may have created the object that exists now. */
@@ -33,7 +33,11 @@ export interface PlannedData {
 }
 
 /** Encodes both parts of the private data. The result is shared between instances, so callers must not modify it. */
-export function encodePlanned(schema: ResourceSchema, data: PrivateData, planned: PlannedData): Uint8Array {
+export function encodePlanned(
+  schema: ResourceSchema,
+  data: PrivateData,
+  planned: PlannedPrivateData,
+): Uint8Array {
   const { creating, begun, replaced, shown } = planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
@@ -45,7 +49,7 @@ export function encodePlanned(schema: ResourceSchema, data: PrivateData, planned
 }
 
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
-export function decodePlanned(bytes: Uint8Array): PlannedData {
+export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
   const { creating, begun, replaced, shown } = decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),

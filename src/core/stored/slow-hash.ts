@@ -8,7 +8,7 @@ import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 const scryptCost = { N: 2 ** 14, r: 8, p: 1 };
 const hashBytes = 32;
 
-export interface SlowHasher {
+export interface SecretHasher {
   /** Returns a salted hash of a string for storage in the state. */
   readonly of: (text: string) => Promise<string>;
   /** Checks whether a stored hash matches a string. Returns false if the hash is malformed. */
@@ -19,7 +19,7 @@ export interface SlowHasher {
  * Creates a hasher that uses one random salt for all new hashes and caches its results. A secret that a thousand hosts
  * share is therefore hashed only once.
  */
-export function createSlowHasher(): SlowHasher {
+export function createSlowHasher(): SecretHasher {
   const salt = randomBytes(16);
   const known = new Map<string, Promise<Buffer>>();
   const hash = (text: string, own: Buffer): Promise<Buffer> => {

@@ -13,7 +13,7 @@ import {
 import type { Value } from "../../values/value.ts";
 import { findBlockError } from "../validate/validate-values.ts";
 
-type UpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
+type StoredObjectUpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
 /**
  * Converts a stored object to a value of the current schema, running the kind's upgrade function if the object is
@@ -26,7 +26,7 @@ export function upgradeState(
   schema: ResourceSchema,
   version: number,
   text: string,
-): UpgradeResult {
+): StoredObjectUpgradeResult {
   if (version > schema.version) {
     return invalidObjectResult(
       type,
@@ -46,7 +46,11 @@ export function upgradeState(
 }
 
 /** Decodes and validates a stored object that already has the current schema version. */
-export function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): UpgradeResult {
+export function decodeStoredObject(
+  type: string,
+  schema: ResourceSchema,
+  current: Json,
+): StoredObjectUpgradeResult {
   const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
   if ("value" in read) return validateStoredObject(type, schema, read.value);
   return invalidObjectResult(
@@ -59,7 +63,7 @@ export function decodeStoredObject(type: string, schema: ResourceSchema, current
  * Rejects a stored object with values that no configuration could produce, because they would not reach the host
  * unchanged.
  */
-function validateStoredObject(type: string, schema: ResourceSchema, value: Value): UpgradeResult {
+function validateStoredObject(type: string, schema: ResourceSchema, value: Value): StoredObjectUpgradeResult {
   const problem = findBlockError(schema, value) && findBlockError(relaxForImport(schema), value);
   if (problem === undefined) return { value, diagnostics: [] };
   return invalidObjectResult(type, `${problem.detail} Restore the state from a backup.`);
@@ -77,7 +81,7 @@ function relaxForImport(schema: ResourceSchema): ResourceSchema {
   return { ...schema, attributes: Object.fromEntries(attributes) };
 }
 
-const invalidObjectResult = (type: string, detail: string): UpgradeResult => ({
+const invalidObjectResult = (type: string, detail: string): StoredObjectUpgradeResult => ({
   diagnostics: [
     errorDiagnostic(
       "invalid-stored-object",

@@ -17,7 +17,7 @@ import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../valu
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PrivateData } from "./private-data.ts";
-import type { SlowHasher } from "./slow-hash.ts";
+import type { SecretHasher } from "./slow-hash.ts";
 
 /** The hashes of write-only values, keyed by setting name. */
 export type SecretHashes = ReadonlyMap<string, string>;
@@ -59,7 +59,7 @@ export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): 
  * reveal no values: `before` and `after` are null or unknown.
  */
 export async function writeOnlyEdits(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   { schema }: Pick<Kind, "schema">,
   config: Value,
   { secrets }: PrivateData,
@@ -90,7 +90,7 @@ export async function writeOnlyEdits(
  * @param planned the planned object
  */
 export async function findUnchangedSecrets(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   { schema }: Pick<Kind, "schema">,
   config: Value,
   { prior, applied, planned }: { readonly prior: Value; readonly applied: Value; readonly planned: Value },
@@ -132,7 +132,7 @@ export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): voi
  * hashes.
  */
 export async function hashAppliedSecrets(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   kind: AnyStepKind,
   { desired, facts }: { readonly desired: PlainObject; readonly facts: unknown },
   { secrets }: PrivateData,
@@ -154,7 +154,7 @@ export async function hashAppliedSecrets(
 
 /** Returns the hashes to store for the write-only values that an import found on the host. */
 export async function hashImportedSecrets(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   kind: AnyStepKind,
   observed: PlainObject,
   facts: unknown,
@@ -172,7 +172,7 @@ export async function hashImportedSecrets(
  * matches the hash from the last apply.
  */
 export async function withIntactFlags(
-  hashes: SlowHasher,
+  hashes: SecretHasher,
   kind: AnyStepKind,
   object: PlainObject,
   facts: unknown,

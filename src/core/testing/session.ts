@@ -1,6 +1,6 @@
 /** @module Provides a fake session that returns scripted responses and logs its requests, for use in tests. */
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
-import type { CommandResult, FilePut, Session } from "../../host/ssh/session.ts";
+import type { CommandResult, FileUploadRequest, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 
 export type Reply =
@@ -35,7 +35,7 @@ export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession
     run: ({ script }) => respond(`run ${script}`),
     access: noAccess,
     findOrphanedCommand: async () => undefined,
-    put: async ({ path, content }: FilePut) => {
+    put: async ({ path, content }: FileUploadRequest) => {
       await respond(`put ${path} ${Buffer.isBuffer(content) ? content : `${content.size} bytes`}`);
     },
     putNew: async (files) => {

@@ -39,7 +39,7 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
 }
 
 /** The validation rules of a block schema, which are collected once and reused for thousands of objects. */
-interface BlockChecks {
+interface BlockValidationRules {
   /** The nested blocks that have already passed validation. All instances on a host share one `ssh` block. */
   readonly valid: WeakSet<Value>;
   readonly checked: readonly (readonly [name: string, check: NonNullable<AttributeSchema["check"]>])[];
@@ -48,7 +48,7 @@ interface BlockChecks {
   readonly blocks: readonly (readonly [name: string, schema: BlockSchema])[];
 }
 
-const getBlockChecks = memoize((schema: BlockSchema): BlockChecks => {
+const getBlockChecks = memoize((schema: BlockSchema): BlockValidationRules => {
   const settings = [...Object.entries(schema.attributes), ...Object.entries(schema.blocks)];
   const grouped = settings.filter(([, { oneOf }]) => oneOf !== undefined);
   return {

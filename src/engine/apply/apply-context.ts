@@ -9,10 +9,10 @@ import type { MarkedPath } from "../../values/marks.ts";
 import { at, isWithinPath } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
-import type { PhaseValues } from "../evaluate/names/phase-values.ts";
+import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load.ts";
+import type { ResourceValueStore } from "../evaluate/names/phase-values.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Expansion } from "../evaluate/resources/expansion.ts";
+import type { InstanceExpansion } from "../evaluate/resources/expansion.ts";
 import { type Event, type EventSink, now } from "../event.ts";
 import { getEventId } from "../event-id.ts";
 import { withInstanceLocation } from "../plan/instance-reporter.ts";
@@ -22,7 +22,7 @@ import type { StateStore } from "../state/store.ts";
 import { encodeInstance } from "../state/stored-object.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
 import type { FinalPlan } from "./final-plan.ts";
-import type { OutcomeCounter } from "./outcome-counter.ts";
+import type { ApplyOutcomeCollector } from "./outcome-counter.ts";
 
 export interface ApplyOptions {
   readonly loaded: LoadedConfiguration;
@@ -36,12 +36,12 @@ export interface ApplyOptions {
 
 /** The options and mutable state that all tasks of one apply share. */
 export interface ApplyContext extends ApplyOptions {
-  readonly values: PhaseValues;
+  readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
-  readonly counter: OutcomeCounter;
+  readonly counter: ApplyOutcomeCollector;
   /** The re-evaluated `for_each` of each resource whose `for_each` values were unknown at plan time. */
-  readonly expansions: Map<string, Expansion>;
+  readonly expansions: Map<string, InstanceExpansion>;
   /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
@@ -149,7 +149,7 @@ export function skipIfBlocked(
 type AppliedAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 /** Details about the completion of an instance's action, for the `apply_complete` event. */
-interface CompletionDetails {
+interface ApplyCompletionDetails {
   /** Whether a delete left the object on the host. */
   readonly kept?: boolean;
   /** Whether an update turned out to be unnecessary. */
@@ -189,7 +189,7 @@ export function emitApplyStart(
     ...kept,
     ...getRunsField(instance, action, instance.planned),
   });
-  return (kind: "apply_complete" | "apply_errored", details: CompletionDetails = {}): void => {
+  return (kind: "apply_complete" | "apply_errored", details: ApplyCompletionDetails = {}): void => {
     const { kept = false, unchanged, as = action, object } = details;
     const end = now();
     const eventFields = { subject, action: as, at: end, elapsed: end - at, ...old };
@@ -278,7 +278,7 @@ const loginPath = at("ssh");
  * are ignored because they are never passed to a command.
  */
 export const hasUndeclaredSecrets = (
-  { sensitive }: Pick<LoadedType, "sensitive">,
+  { sensitive }: Pick<ResourceTypeInfo, "sensitive">,
   marks: readonly MarkedPath[],
 ): boolean =>
   marks.some(

@@ -101,7 +101,7 @@ export async function applyInstance(
 }
 
 /** A create or update that has been sent to the provider. */
-interface InstanceApply {
+interface StartedInstanceApply {
   readonly instance: PlannedInstance;
   readonly self: InstanceBindings;
   readonly plan: FinalPlan;
@@ -118,7 +118,7 @@ interface InstanceApply {
 /** Saves the provider's response to the state, checks postconditions, and reports the result. */
 export function handleApplyResponse(
   context: ApplyContext,
-  instanceApply: InstanceApply,
+  instanceApply: StartedInstanceApply,
   response: ApplyResponse,
 ): void {
   const {

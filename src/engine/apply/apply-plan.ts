@@ -13,9 +13,9 @@ import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
-import { PhaseValues } from "../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../evaluate/names/phase-values.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { Problems } from "../evaluate/problems.ts";
+import { DiagnosticCollector } from "../evaluate/problems.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks.ts";
 import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
@@ -28,8 +28,8 @@ import { destroyDependencies, groupByResource } from "../plan/stored/destroy-ord
 import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
 import { setUnappliedValue } from "../plan/unapplied-instances.ts";
 import {
+  type AggregateCheckResult,
   type CheckResult,
-  type ConfiguredCheck,
   groupCheckResults,
   serializeCheckResults,
 } from "../state/check-results.ts";
@@ -51,7 +51,7 @@ import { createServiceWatches } from "./batching/service-watches.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
 import { withLateReads } from "./late-reads.ts";
-import { OutcomeCounter } from "./outcome-counter.ts";
+import { ApplyOutcomeCollector } from "./outcome-counter.ts";
 import { getCircuitFleet } from "./partitions.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
@@ -92,7 +92,7 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
 
 function createApplyContext(options: ApplyOptions): ApplyContext {
   const { loaded, decided } = options;
-  const values = new PhaseValues();
+  const values = new ResourceValueStore();
   for (const [address, expansion] of decided.expansions) {
     values.declare(address, expansion, loaded.resources.get(address)!.type.objectType);
   }
@@ -102,8 +102,8 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   for (const { instance, object } of decided.reads)
     if (object !== undefined) values.set(instance.resource, instance.key, object);
   for (const instance of decided.unappliedNotifiers) setUnappliedValue(values, instance);
-  const counter = new OutcomeCounter();
-  const problems = new Problems();
+  const counter = new ApplyOutcomeCollector();
+  const problems = new DiagnosticCollector();
   const functions = createFunctions(loaded.configuration.directory, {
     planTime: loaded.planTime,
     now: new Date(),
@@ -226,7 +226,7 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
 /** Evaluates the outputs and saves them. An output that refers to a failed instance keeps its previous value. */
 function storeOutputs(context: ApplyContext): void {
   const { decided, loaded, store, scopes } = context;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const failedOutputs = decided.plan.mode === "destroy" ? [] : findFailedOutputs(context, problems);
   const values: ReadonlyMap<string, Value> =
     decided.plan.mode === "destroy" ? new Map() : evaluateOutputs(scopes, loaded, problems);
@@ -246,7 +246,10 @@ function storeOutputs(context: ApplyContext): void {
 }
 
 /** Returns the names of outputs whose preconditions fail. These outputs keep their previous values. */
-function findFailedOutputs({ scopes, loaded }: ApplyContext, problems: Problems): readonly string[] {
+function findFailedOutputs(
+  { scopes, loaded }: ApplyContext,
+  problems: DiagnosticCollector,
+): readonly string[] {
   return evaluateOutputConditions(scopes, loaded).flatMap(({ output, diagnostics }) => {
     problems.reportAll(diagnostics);
     return diagnostics.length > 0 && output !== undefined ? [output] : [];
@@ -264,7 +267,7 @@ function storeChecks(context: ApplyContext): void {
   if (!isSameJson(text, store.state.checkResults)) store.setCheckResults(text);
 }
 
-function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
+function evaluateChecks(context: ApplyContext): readonly AggregateCheckResult[] {
   const { scopes, loaded, decided } = context;
   const isWhole = decided.plan.isPartial !== true;
   const checkResults = isWhole ? evaluateCheckBlocks(scopes, loaded) : [];

@@ -2,7 +2,7 @@
 import type { StepBatchCalls } from "../../core/index.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
-import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
+import type { PlannedDataSourceRead, PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";
 
 /**
@@ -33,7 +33,7 @@ export interface TaskGraphInput {
   readonly loaded: LoadedConfiguration;
   readonly deletes: readonly PlannedInstance[];
   readonly others: readonly PlannedInstance[];
-  readonly reads?: readonly PlannedRead[];
+  readonly reads?: readonly PlannedDataSourceRead[];
   /** The rollout settings, keyed by circuit name. */
   readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
   /** The provider's API for applying adjacent steps together. If it is absent, each step is applied separately. */

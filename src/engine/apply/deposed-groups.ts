@@ -21,7 +21,7 @@ import {
   deposedGroupName,
   getCircuitFleet,
   getPartition,
-  type Partition,
+  type InstancePartition,
 } from "./partitions.ts";
 
 export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
@@ -50,9 +50,12 @@ function groupByPartition(
   work: TaskGraphInput,
   { address, origin }: LoadedResource["resource"],
   instances: readonly PlannedInstance[],
-): ReadonlyMap<string, { readonly partition: Partition; readonly tasks: readonly ApplyTask[] }> {
+): ReadonlyMap<string, { readonly partition: InstancePartition; readonly tasks: readonly ApplyTask[] }> {
   const fleet = getCircuitFleet(work, origin?.circuit);
-  const partitions = new Map<string, { readonly partition: Partition; readonly tasks: ApplyTask[] }>();
+  const partitions = new Map<
+    string,
+    { readonly partition: InstancePartition; readonly tasks: ApplyTask[] }
+  >();
   for (const instance of instances) {
     const partition = getPartition(instance, fleet);
     const name = deposedGroupName(address, partition);
@@ -70,7 +73,7 @@ function groupByPartition(
 function listPrerequisiteGroups(
   work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  partition: Partition,
+  partition: InstancePartition,
   { address, origin: other }: LoadedResource["resource"],
 ): readonly string[] {
   const isSameCircuit = origin !== undefined && other?.circuit === origin.circuit;

@@ -4,12 +4,12 @@
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { type Failure, ResourceFailures } from "./resource-failures.ts";
+import { type InstanceFailureRecord, ResourceFailures } from "./resource-failures.ts";
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class FailureTracker {
   /** The first failure on each host, keyed by `circuit/host`. */
-  readonly #hosts = new Map<string, Failure>();
+  readonly #hosts = new Map<string, InstanceFailureRecord>();
   /** The names of the failed hosts, keyed by circuit. */
   readonly #failedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
@@ -131,7 +131,7 @@ export class FailureTracker {
    * targets, only that host is blocked. If it failed elsewhere, such as on a separate database server, all of the
    * circuit's hosts are blocked.
    */
-  #before({ subject }: PlannedInstance, after: Iterable<string>): Failure | undefined {
+  #before({ subject }: PlannedInstance, after: Iterable<string>): InstanceFailureRecord | undefined {
     const { circuit, host } = subject;
     const hosts = circuit === undefined ? undefined : this.#members.get(circuit);
     const countsAll = hosts === undefined || host === undefined || this.#stopAll.has(circuit!);

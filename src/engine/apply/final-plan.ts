@@ -86,7 +86,7 @@ export function reuseOriginalPlan({
   };
 }
 
-interface KnownConfig {
+interface ResolvedInstanceConfig {
   readonly kind: "config";
   readonly config: Value;
   /** The sensitive paths in `config`. */
@@ -102,7 +102,7 @@ function evaluateFinalConfig(
   self: InstanceBindings,
   scopes: ScopeFactory,
   provider: Provider,
-): KnownConfig | FinalPlanFailure {
+): ResolvedInstanceConfig | FinalPlanFailure {
   const reported: Diagnostic[] = [];
   const configured = evaluateInstanceConfig(
     { loaded: loaded!, self, refreshed: existing },
@@ -125,7 +125,7 @@ function evaluateFinalConfig(
 
 function planAgain(
   { type, decision, existing, priorPrivate, unsettled }: PlannedInstance,
-  { config, marks }: KnownConfig,
+  { config, marks }: ResolvedInstanceConfig,
   provider: Provider,
 ): Promise<PlanResponse> {
   const updates = decision.action === "update";

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { OutcomeCounter } from "./outcome-counter.ts";
+import { ApplyOutcomeCollector } from "./outcome-counter.ts";
 
 const instance = (address: string) =>
   ({ subject: { address, host: "h1", member: "a" } }) as unknown as PlannedInstance;
 
 test("counts a replaced object as deleted only if creating its replacement failed", () => {
-  const counter = new OutcomeCounter();
+  const counter = new ApplyOutcomeCollector();
   for (const address of ["a", "b"]) counter.recordOldObjectDeleted(instance(address));
   counter.recordReplacement(instance("a"));
   counter.recordFailure(instance("b"), "the disk is full");

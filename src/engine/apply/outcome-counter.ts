@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome, FailedInstance } from "../apply-outcome.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-export class OutcomeCounter {
+export class ApplyOutcomeCollector {
   readonly #counts = { created: 0, updated: 0, replaced: 0, deleted: 0, kept: 0, imported: 0 };
   /** The addresses of replacements whose old object has been deleted but whose new object has not been created. */
   readonly #halves = new Set<string>();

@@ -7,7 +7,7 @@ import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** A subset of a resource's instances that start together. */
-export interface Partition {
+export interface InstancePartition {
   readonly batch: number;
   /**
    * The host name, if the circuit has `order = "host"`. The empty string is a catch-all for hosts that are not in any
@@ -16,9 +16,9 @@ export interface Partition {
   readonly host: string | undefined;
 }
 
-const wholeResource: readonly Partition[] = [{ batch: 0, host: undefined }];
+const wholeResource: readonly InstancePartition[] = [{ batch: 0, host: undefined }];
 
-export function listPartitions(fleet: HostSchedule | undefined): readonly Partition[] {
+export function listPartitions(fleet: HostSchedule | undefined): readonly InstancePartition[] {
   if (fleet === undefined) return wholeResource;
   if (fleet.order === "step")
     return Array.from({ length: fleet.batches }, (_, batch) => ({ batch, host: undefined }));
@@ -28,14 +28,14 @@ export function listPartitions(fleet: HostSchedule | undefined): readonly Partit
 export function getPartition(
   { subject: { host = "" } }: PlannedInstance,
   fleet: HostSchedule | undefined,
-): Partition {
+): InstancePartition {
   const batch = fleet?.batchOf.get(host);
   if (fleet === undefined || fleet.order === "step") return { batch: batch ?? 0, host: undefined };
   return batch === undefined ? { batch: 0, host: "" } : { batch, host };
 }
 
 /** Returns the name of the task group that creates or updates the instances in a partition. */
-export const applyGroupName = (resource: string, partition: Partition): string =>
+export const applyGroupName = (resource: string, partition: InstancePartition): string =>
   `make ${resource} ${formatPartition(partition)}`;
 
 /**
@@ -52,10 +52,10 @@ export const allAppliedBarrierName = (resource: string, fleet: HostSchedule | un
 export const deposedBarrierName = (resource: string): string => `retired ${resource}`;
 
 /** Returns the name of the task group that deletes the deposed objects in a partition. */
-export const deposedGroupName = (resource: string, partition: Partition): string =>
+export const deposedGroupName = (resource: string, partition: InstancePartition): string =>
   `retire ${resource} ${formatPartition(partition)}`;
 
-const formatPartition = ({ batch, host }: Partition): string =>
+const formatPartition = ({ batch, host }: InstancePartition): string =>
   `${batch}${host === undefined ? "" : ` ${host}`}`;
 
 export const getCircuitFleet = (

@@ -5,45 +5,48 @@
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-export interface Failure {
+export interface InstanceFailureRecord {
   readonly instance: PlannedInstance;
   /** A one-line reason that is shown for instances that are skipped because of this failure. */
   readonly because: string;
 }
 
 export class ResourceFailures {
-  readonly #byKey = new Map<InstanceKey, Failure>();
+  readonly #byKey = new Map<InstanceKey, InstanceFailureRecord>();
   /** The latest failure on each host. The key is undefined for instances without a host. */
-  readonly #byHost = new Map<string | undefined, Failure>();
+  readonly #byHost = new Map<string | undefined, InstanceFailureRecord>();
   /** The hosts with failures, in the order of their first failure. */
   readonly #hosts: (string | undefined)[] = [];
   /**
    * Memoizes {@link findOutside} for each set of hosts. `checked` counts the failed hosts already examined, so that a
    * later call resumes from there.
    */
-  readonly #outside = new Map<ReadonlySet<string>, { checked: number; failure: Failure | undefined }>();
+  readonly #outside = new Map<
+    ReadonlySet<string>,
+    { checked: number; failure: InstanceFailureRecord | undefined }
+  >();
 
-  add(failure: Failure): void {
+  add(failure: InstanceFailureRecord): void {
     const { key, subject } = failure.instance;
     this.#byKey.set(key, failure);
     if (!this.#byHost.has(subject.host)) this.#hosts.push(subject.host);
     this.#byHost.set(subject.host, failure);
   }
 
-  get first(): Failure | undefined {
+  get first(): InstanceFailureRecord | undefined {
     return this.#byHost.get(this.#hosts[0]);
   }
 
-  forKey(key: InstanceKey): Failure | undefined {
+  forKey(key: InstanceKey): InstanceFailureRecord | undefined {
     return this.#byKey.get(key);
   }
 
-  onHost(host: string): Failure | undefined {
+  onHost(host: string): InstanceFailureRecord | undefined {
     return this.#byHost.get(host);
   }
 
   /** Returns a failure whose host is not in `hosts`, or that has no host. */
-  findOutside(hosts: ReadonlySet<string>): Failure | undefined {
+  findOutside(hosts: ReadonlySet<string>): InstanceFailureRecord | undefined {
     const search = this.#outside.get(hosts) ?? { checked: 0, failure: undefined };
     this.#outside.set(hosts, search);
     while (search.failure === undefined && search.checked < this.#hosts.length) {

@@ -22,8 +22,8 @@ import {
   applyGroupName,
   getCircuitFleet,
   getPartition,
+  type InstancePartition,
   listPartitions,
-  type Partition,
 } from "./partitions.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
@@ -129,7 +129,7 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
  */
 function buildAppliedBarriers(
   address: string,
-  partitions: readonly Partition[],
+  partitions: readonly InstancePartition[],
   batches: number,
 ): readonly Group[] {
   const after = Array.from({ length: batches }, (_, batch): string[] =>
@@ -145,7 +145,7 @@ function buildAppliedBarriers(
 function listPrerequisiteGroups(
   work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  partition: Partition,
+  partition: InstancePartition,
   other: LoadedResource | undefined,
 ): readonly string[] {
   if (other === undefined) return [];

@@ -28,9 +28,9 @@ import {
 } from "./modules/module-instance.ts";
 import { walkConfigurations } from "./modules/module-tree.ts";
 import type { EvaluationContext } from "./names/evaluation-context.ts";
-import { buildReferenceIndex, type ReferenceIndex } from "./names/reference-index.ts";
-import { Problems } from "./problems.ts";
-import { type BodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
+import { buildReferenceIndex, type ResourceDependencyLookup } from "./names/reference-index.ts";
+import { DiagnosticCollector } from "./problems.ts";
+import { type BlockBodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
 import { qualifyResource } from "./resources/subject.ts";
@@ -44,8 +44,8 @@ export interface LoadedResource extends ResourceReferences {
   /** The configured resource. Its address and circuit name include the module path. */
   readonly resource: Resource;
   readonly module: ModuleInstance;
-  readonly type: LoadedType;
-  readonly decoder: BodyDecoder;
+  readonly type: ResourceTypeInfo;
+  readonly decoder: BlockBodyDecoder;
   readonly lifecycle: Lifecycle;
   /**
    * Whether a replacement is created before the old object is deleted. This is true if the resource's `lifecycle` block
@@ -62,7 +62,7 @@ export interface LoadedResource extends ResourceReferences {
 }
 
 /** The schema of a resource type, with derived data that is computed only once. */
-export interface LoadedType {
+export interface ResourceTypeInfo {
   readonly name: string;
   readonly schema: ResourceSchema;
   /** The value type of the resource's objects. */
@@ -79,7 +79,7 @@ export interface LoadedConfiguration {
   readonly configuration: Configuration;
   readonly planTime: Date;
   readonly evalContext: EvaluationContext;
-  readonly types: ReadonlyMap<string, LoadedType>;
+  readonly types: ReadonlyMap<string, ResourceTypeInfo>;
   /** The resources by address, in dependency order. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
   /** All module instances, starting with the root module. */
@@ -94,7 +94,7 @@ export interface LoadedCircuit {
   readonly module: ModuleInstance;
 }
 
-export interface LoadOptions {
+export interface EvaluationLoadOptions {
   readonly configuration: Configuration;
   readonly schema: ProviderSchema;
   readonly variables: readonly VariableInput[];
@@ -111,13 +111,16 @@ export interface LoadOptions {
  * Loads a configuration for evaluation. If any error is reported to `problems`, the result is incomplete and must not
  * be used.
  */
-export function loadForEvaluation(options: LoadOptions, problems: Problems): LoadedConfiguration {
+export function loadForEvaluation(
+  options: EvaluationLoadOptions,
+  problems: DiagnosticCollector,
+): LoadedConfiguration {
   const { configuration, schema, functions } = options;
   // Copy the compiler's errors, because they prevent evaluation. Its warnings are reported elsewhere.
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   problems.reportAll(errors);
   // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
-  const ofText = errors.length > 0 ? new Problems() : problems;
+  const ofText = errors.length > 0 ? new DiagnosticCollector() : problems;
   const configurations = new Set(
     [...walkConfigurations(configuration)].map((called) => called.configuration),
   );
@@ -189,16 +192,16 @@ const listCircuits = (module: ModuleInstance): readonly (readonly [string, Loade
 /**
  * Memoizes the resource types per provider schema, because a single command may load the configuration several times.
  */
-const loadedTypes = new WeakMap<object, ReadonlyMap<string, LoadedType>>();
+const loadedTypes = new WeakMap<object, ReadonlyMap<string, ResourceTypeInfo>>();
 
-function loadTypes(schemas: ReadonlyMap<string, ResourceSchema>): ReadonlyMap<string, LoadedType> {
+function loadTypes(schemas: ReadonlyMap<string, ResourceSchema>): ReadonlyMap<string, ResourceTypeInfo> {
   const types =
     loadedTypes.get(schemas) ?? new Map([...schemas].map(([name, schema]) => [name, loadType(name, schema)]));
   loadedTypes.set(schemas, types);
   return types;
 }
 
-const loadType = (name: string, schema: ResourceSchema): LoadedType => ({
+const loadType = (name: string, schema: ResourceSchema): ResourceTypeInfo => ({
   name,
   schema,
   objectType: schemaType(schema),
@@ -206,14 +209,14 @@ const loadType = (name: string, schema: ResourceSchema): LoadedType => ({
 });
 
 /** The parts of a loaded resource that all instances of its module share. */
-type PreparedResource = Pick<LoadedResource, "type" | "decoder" | "lifecycle">;
+type SharedResourceDefinition = Pick<LoadedResource, "type" | "decoder" | "lifecycle">;
 
 function prepareResources(
   configurations: Iterable<Configuration>,
-  typesByMode: Readonly<Record<"managed" | "data", ReadonlyMap<string, LoadedType>>>,
-  { ofText, problems }: { readonly ofText: Problems; readonly problems: Problems },
-): ReadonlyMap<Resource, PreparedResource> {
-  const found = new Map<Resource, PreparedResource>();
+  typesByMode: Readonly<Record<"managed" | "data", ReadonlyMap<string, ResourceTypeInfo>>>,
+  { ofText, problems }: { readonly ofText: DiagnosticCollector; readonly problems: DiagnosticCollector },
+): ReadonlyMap<Resource, SharedResourceDefinition> {
+  const found = new Map<Resource, SharedResourceDefinition>();
   for (const { resources } of configurations) {
     const addresses = new Set(resources.map(({ address }) => address));
     for (const resource of resources) {
@@ -239,9 +242,9 @@ function prepareResources(
 
 function loadResources(
   modules: readonly ModuleInstance[],
-  known: ReadonlyMap<Resource, PreparedResource>,
-  index: ReferenceIndex,
-  problems: Problems,
+  known: ReadonlyMap<Resource, SharedResourceDefinition>,
+  index: ResourceDependencyLookup,
+  problems: DiagnosticCollector,
 ): ReadonlyMap<string, LoadedResource> {
   const partial = new Map<
     string,

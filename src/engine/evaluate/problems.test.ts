@@ -2,12 +2,12 @@ import { expect, test } from "vitest";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { at } from "../../values/path.ts";
-import { Problems } from "./problems.ts";
+import { DiagnosticCollector } from "./problems.ts";
 
 const range = { file: new SourceFile("main.tf", "a = b"), start: 0, end: 5 };
 
 test("reports a problem that affects many hosts once and lists the hosts", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   for (const host of ["h1", "h2", "h1", "h3", "h4", "h5"]) {
     problems.report(
       errorDiagnostic("test-problem", "No such package", "It is not there.", {
@@ -25,7 +25,7 @@ test("reports a problem that affects many hosts once and lists the hosts", () =>
 });
 
 test("lists hosts in alphabetical order, regardless of which responded first", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   for (const host of ["h3", "h1", "h4", "h2"]) {
     problems.report(
       warningDiagnostic("test-problem", "No such package", "It is not there.", { range, host }),
@@ -45,7 +45,7 @@ test("lists hosts in alphabetical order, regardless of which responded first", (
 });
 
 test("distinguishes problems without a source range by host and address", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   for (const host of ["h1", "h2", "h1"])
     problems.report(warningDiagnostic("test-problem", "Down", "It is down.", { host }));
   expect(problems.all.map(({ host }) => host)).toEqual(["h1", "h2"]);
@@ -53,7 +53,7 @@ test("distinguishes problems without a source range by host and address", () => 
 });
 
 test("reports a host-level problem once, even if several instances encounter it", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   for (const start of [0, 2, 4]) {
     for (const host of ["h1", "h2"]) {
       problems.report(
@@ -69,7 +69,7 @@ test("reports a host-level problem once, even if several instances encounter it"
 });
 
 test("reports the same error separately for two source locations", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   for (const start of [0, 2]) {
     for (const host of ["h1", "h2"]) {
       problems.report(
@@ -88,7 +88,7 @@ test("reports the same error separately for two source locations", () => {
 });
 
 test("treats a different location, message or severity as a separate problem", () => {
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   problems.report(errorDiagnostic("test-problem", "A", "B", { range }));
   expect(problems.report(errorDiagnostic("test-problem", "A", "B", { range }))).toBe(false);
   expect(problems.report(errorDiagnostic("test-problem", "A", "B", { range: { ...range, end: 4 } }))).toBe(

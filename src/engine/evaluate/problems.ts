@@ -3,13 +3,13 @@
  * way for every host.
  */
 
-import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { appendFailingHosts, expressionErrorKey } from "./failing-hosts.ts";
 
-interface ProblemEntry {
+interface CollectedDiagnostic {
   /**
    * The diagnostic of the alphabetically first host. This keeps the output stable, since hosts respond in any order.
    */
@@ -30,10 +30,10 @@ interface ExpressionError {
  * A deduplicated collection of diagnostics. A message is reported only once per source location, even if it occurs on
  * several hosts. It is also reported only once per host, even if it affects several instances.
  */
-export class Problems {
-  readonly #found: ProblemEntry[] = [];
-  readonly #byLocation = new Map<string, ProblemEntry>();
-  readonly #byHost = new Map<string, ProblemEntry>();
+export class DiagnosticCollector {
+  readonly #found: CollectedDiagnostic[] = [];
+  readonly #byLocation = new Map<string, CollectedDiagnostic>();
+  readonly #byHost = new Map<string, CollectedDiagnostic>();
   readonly #mistakes = new Map<string, ExpressionError>();
   /** The hosts for which each block has been evaluated. */
   readonly #evaluated = new Map<object, Set<string>>();
@@ -67,7 +67,7 @@ export class Problems {
    * @returns a callback for errors in the block's expressions. Each error is reported once and lists the affected
    *   hosts, unless it is identical on all hosts.
    */
-  evaluating(block: object, host: string): Report {
+  evaluating(block: object, host: string): DiagnosticCallback {
     const evaluated = this.#evaluated.get(block) ?? new Set<string>();
     this.#evaluated.set(block, evaluated.add(host));
     return (error) => {
@@ -117,7 +117,7 @@ export class Problems {
 }
 
 /** Records that an existing diagnostic also occurred on another host. */
-function addAffectedHost(found: ProblemEntry, diagnostic: Diagnostic): void {
+function addAffectedHost(found: CollectedDiagnostic, diagnostic: Diagnostic): void {
   const { host } = found.diagnostic;
   if (diagnostic.host === undefined || diagnostic.host === host) return;
   if (host === undefined || compareText(host, diagnostic.host) < 0) {

@@ -8,17 +8,17 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { embeddedEngine } from "../embedded-engine.ts";
 import type {
-  Connect,
-  Connections,
   ConsoleRequest,
   Engine,
+  HostConnectionOpener,
+  HostConnections,
   InitRequest,
   InitResult,
   Project,
   RunRequest,
   StateCommandResult,
   StateEditRequest,
-  StateSource,
+  StateLocationOptions,
   StateWriteRequest,
   UnlockRequest,
   UnlockResult,
@@ -26,11 +26,11 @@ import type {
 } from "../engine.ts";
 import { skipUnreachableHosts } from "../hosts.ts";
 import { defaultParallelism } from "../run-options.ts";
-import type { SelectionNames } from "../select/names.ts";
+import type { RunFilterOptions } from "../select/names.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
-import type { SessionOptions } from "./program/session.ts";
+import type { EngineSessionOptions } from "./program/session.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**
@@ -124,8 +124,8 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 function buildSessionOptions(
   program: string,
   { configuration, statePath }: Pick<Project, "configuration" | "statePath">,
-  { sessions, signal, forceSignal }: Omit<Connections, "provider">,
-): SessionOptions {
+  { sessions, signal, forceSignal }: Omit<HostConnections, "provider">,
+): EngineSessionOptions {
   return {
     engine: program,
     configuration,
@@ -139,7 +139,7 @@ function buildSessionOptions(
 const buildProjectOptions = (
   program: string,
   project: Project,
-  connections: Omit<Connections, "provider">,
+  connections: Omit<HostConnections, "provider">,
 ) => ({
   ...buildSessionOptions(program, project, connections),
   variables: project.variableOptions,
@@ -149,7 +149,7 @@ const buildProjectOptions = (
 function buildRunOptions(
   program: string,
   request: RunRequest,
-  selection: SelectionNames,
+  selection: RunFilterOptions,
 ): ExternalRunOptions {
   const { mode, refresh, replace, lockTimeout, events, parallelism = defaultParallelism } = request;
   const options = buildProjectOptions(program, request.project, request.connections);
@@ -157,7 +157,10 @@ function buildRunOptions(
 }
 
 /** Opens the connections for a command that is delegated entirely to the external engine. */
-const delegate = <T>(connect: Connect, work: (connections: Connections) => Promise<T>): Promise<T> =>
+const delegate = <T>(
+  connect: HostConnectionOpener,
+  work: (connections: HostConnections) => Promise<T>,
+): Promise<T> =>
   connect((connections) => {
     connections.onDelegated?.();
     return work(connections);
@@ -245,8 +248,12 @@ async function forceUnlock(program: string, request: UnlockRequest): Promise<Unl
 
 async function delegateStateCommand(
   program: string,
-  { statePath, loadConfiguration, connect }: StateSource & { readonly connect: Connect },
-  run: (options: SessionOptions) => Promise<StateCommandResult>,
+  {
+    statePath,
+    loadConfiguration,
+    connect,
+  }: StateLocationOptions & { readonly connect: HostConnectionOpener },
+  run: (options: EngineSessionOptions) => Promise<StateCommandResult>,
 ): Promise<StateCommandResult> {
   const configuration = await loadConfiguration();
   return delegate(connect, (connections) =>

@@ -1,7 +1,7 @@
 /** @module Algorithms for dependency graphs: topological sorting, cycle detection and transitive closure. */
 
 /** Maps each node to its direct dependencies. Dependencies that are not keys of the map are ignored. */
-export type Dependencies = ReadonlyMap<string, readonly string[]>;
+export type DependenciesByNode = ReadonlyMap<string, readonly string[]>;
 
 export interface TopologicalOrder {
   /** The nodes, with dependencies first. Independent nodes keep their original order. */
@@ -14,7 +14,7 @@ export interface TopologicalOrder {
  * Sorts a graph topologically with a depth-first search. An edge that closes a cycle is ignored, so an order is always
  * returned.
  */
-export function sortTopologically(dependencies: Dependencies): TopologicalOrder {
+export function sortTopologically(dependencies: DependenciesByNode): TopologicalOrder {
   const names: string[] = [];
   const visited = new Set<string>();
   const done = new Set<string>();
@@ -46,7 +46,7 @@ export function sortTopologically(dependencies: Dependencies): TopologicalOrder 
 
 /** Returns the direct and indirect dependencies of each node. The graph must be acyclic. */
 export function computeTransitiveClosure(
-  dependencies: Dependencies,
+  dependencies: DependenciesByNode,
 ): ReadonlyMap<string, ReadonlySet<string>> {
   const all = new Map<string, Set<string>>();
   for (const name of sortTopologically(dependencies).names) {

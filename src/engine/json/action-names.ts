@@ -4,12 +4,12 @@
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 import { describeDataLoss } from "../../core/index.ts";
-import type { Action, Reason } from "../../revision/decision.ts";
+import type { InstancePlanAction, Reason } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /** The name of each action in OpenTofu's machine-readable UI. */
-export const uiActionNames: Record<Action, string> = {
+export const uiActionNames: Record<InstancePlanAction, string> = {
   none: "noop",
   create: "create",
   update: "update",
@@ -25,7 +25,7 @@ export function getPlanActions({
   return action === "replace" && createFirst ? ["create", "delete"] : planActions[action];
 }
 
-const planActions: Record<Action, readonly string[]> = {
+const planActions: Record<InstancePlanAction, readonly string[]> = {
   none: ["no-op"],
   create: ["create"],
   update: ["update"],

@@ -22,7 +22,7 @@ import type { PlannedChange } from "../plan.ts";
  * - `left_out`: the `when` condition is false, or no step notifies the handler on this host.
  * - `none`: nothing changes.
  */
-export type Effect =
+export type ChangeEffect =
   | "new"
   | "taken_over"
   | "adopted"
@@ -36,7 +36,7 @@ export type Effect =
   | "left_out"
   | "none";
 
-export function classifyEffect(change: PlannedChange): Effect {
+export function classifyEffect(change: PlannedChange): ChangeEffect {
   const { decision, type, role, before, after } = change;
   const { action } = decision;
   if (change.importing !== undefined && (action === "none" || action === "update"))
@@ -61,7 +61,7 @@ export function classifyEffect(change: PlannedChange): Effect {
 }
 
 /** Returns the effect for an instance that is removed from the state, or whose `when` condition becomes false. */
-function classifyRemoval({ decision: { keeps }, role }: PlannedChange): Effect {
+function classifyRemoval({ decision: { keeps }, role }: PlannedChange): ChangeEffect {
   if (keeps === "no_object" || role === "handler") return "forgotten";
   return keeps === undefined ? "removed" : "kept";
 }

@@ -4,10 +4,12 @@
  */
 
 import { formatModulePath, parseAddress } from "../../values/address.ts";
-import type { CheckResult, ConfiguredCheck } from "../state/check-results.ts";
+import type { AggregateCheckResult, CheckResult } from "../state/check-results.ts";
 
 /** Converts check results to JSON-serializable data. Returns undefined if the list is empty or missing. */
-export function checksData(checks: readonly ConfiguredCheck[] | undefined): readonly object[] | undefined {
+export function checksData(
+  checks: readonly AggregateCheckResult[] | undefined,
+): readonly object[] | undefined {
   if (checks === undefined || checks.length === 0) return undefined;
   return checks.map((check) => ({
     address: { kind: check.kind, ...checkAddressData(check) },
@@ -26,7 +28,7 @@ const instanceData = (one: CheckResult): object => ({
  * Returns the address fields of a checkable object. Splitting at the last dot is safe, because only keys can contain
  * dots.
  */
-function checkAddressData({ kind, address }: Pick<ConfiguredCheck, "kind" | "address">): object {
+function checkAddressData({ kind, address }: Pick<AggregateCheckResult, "kind" | "address">): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;
   if (resource !== undefined)
     return {

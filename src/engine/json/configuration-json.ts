@@ -8,7 +8,7 @@ import {
   type ModuleCall,
   providerSource,
   type Resource,
-  type Variable,
+  type VariableBlock,
 } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
@@ -17,7 +17,7 @@ import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
-import { Problems } from "../evaluate/problems.ts";
+import { DiagnosticCollector } from "../evaluate/problems.ts";
 import { readConstraint } from "../evaluate/variables/constraint.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { bodyJson, expressionJson } from "./expression-json.ts";
@@ -118,9 +118,9 @@ const optionalExpressionJson = (expression: Expression | undefined): string | un
 const dependsOnJson = (addresses: readonly string[]): string | undefined =>
   addresses.length === 0 ? undefined : plainJson(addresses);
 
-function variableJson(variable: Variable): string {
+function variableJson(variable: VariableBlock): string {
   const value = defaultValue(variable);
-  const type = variable.type && readConstraint(variable.type, new Problems()).type;
+  const type = variable.type && readConstraint(variable.type, new DiagnosticCollector()).type;
   return objectJson({
     type: type === undefined ? undefined : plainJson(typeToJson(type)),
     default: value === undefined ? undefined : exactJson(value),
@@ -131,11 +131,11 @@ function variableJson(variable: Variable): string {
 }
 
 /** Evaluates a variable's default value, and converts it to the declared type if possible. */
-function defaultValue({ default: written, type }: Variable): Value | undefined {
+function defaultValue({ default: written, type }: VariableBlock): Value | undefined {
   if (written === undefined) return undefined;
   const { value } = evaluate(written, createScope({}));
   if (type === undefined) return value;
-  const constraint = readConstraint(type, new Problems());
+  const constraint = readConstraint(type, new DiagnosticCollector());
   const converted = convert(constraint.withDefaults(value), constraint.type);
   return isConversionError(converted) ? value : converted.value;
 }

@@ -1,21 +1,26 @@
 /** @module Collects source-level information about each resource in the root module and its child modules. */
-import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
+import {
+  type AllowedFinding,
+  type Configuration,
+  literalString,
+  type Resource,
+} from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { findReferences } from "../../lang/eval/references.ts";
-import type { Body, Expression } from "../../lang/hcl/tree.ts";
+import type { Expression, HclBody } from "../../lang/hcl/tree.ts";
 import { formatCallPath, inModule, parseAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { settingRange } from "../evaluate/resources/setting-range.ts";
 import type { WrittenSetting } from "./snapshot.ts";
 
-export interface Declaration {
+export interface ResourceDeclarationInfo {
   /**
    * The analyzer findings that `allow_findings` suppresses. The resource's entries come first, then the entries of
    * enclosing circuits and modules.
    */
-  readonly allowances: readonly Allowance[];
+  readonly allowances: readonly AllowedFinding[];
   /**
    * The settings that appear in the source, or null if the source is unavailable. Settings in `ssh` blocks have the key
    * `ssh.NAME`.
@@ -27,23 +32,23 @@ export interface Declaration {
   rangeOf(path: readonly (string | number)[]): SourceRange;
 }
 
-export interface Declarations {
-  readonly allowances: readonly Allowance[];
+export interface ConfigurationDeclarations {
+  readonly allowances: readonly AllowedFinding[];
   /**
    * Returns the declaration for an address. If the resource exists only in the state, or in a module that an external
    * engine downloaded, returns the nearest enclosing `module` block, if any.
    */
-  of(address: string): Declaration | undefined;
+  of(address: string): ResourceDeclarationInfo | undefined;
 }
 
 /** The settings that a resource inherits from its enclosing blocks. */
-interface InheritedSettings extends Pick<Declaration, "allowances" | "notifies" | "calls"> {
+interface InheritedSettings extends Pick<ResourceDeclarationInfo, "allowances" | "notifies" | "calls"> {
   readonly login: ReadonlyMap<string, Expression>;
   /** The source range of the circuit's `hosts` setting, which can also contain login settings. */
   readonly hosts?: SourceRange | undefined;
 }
 
-export function collectDeclarations(root: Configuration): Declarations {
+export function collectDeclarations(root: Configuration): ConfigurationDeclarations {
   const outermost = { allowances: [], notifies: [], calls: [], login: getProviderLogin(root) };
   const found = new Map(walkDeclarations(root, [], outermost));
   return {
@@ -65,14 +70,14 @@ export function getProviderLogin({ providers }: Configuration): ReadonlyMap<stri
   return new Map(providers.flatMap(({ body }) => [...getLoginSettings(body)]));
 }
 
-const getLoginSettings = ({ items }: Body) =>
+const getLoginSettings = ({ items }: HclBody) =>
   new Map(
     items.flatMap((item) =>
       item.kind === "block" && item.type === "ssh" ? [...getArguments(item.body)] : [],
     ),
   );
 
-const getArguments = ({ items }: Body) =>
+const getArguments = ({ items }: HclBody) =>
   new Map(
     items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression] as const] : [])),
   );
@@ -81,7 +86,7 @@ function* walkDeclarations(
   configuration: Configuration,
   path: readonly string[],
   outer: InheritedSettings,
-): Iterable<[string, Declaration]> {
+): Iterable<[string, ResourceDeclarationInfo]> {
   const watchers = indexTriggers(configuration);
   const circuits = new Map(configuration.circuits.map((circuit) => [circuit.name, circuit]));
   const inherit = (
@@ -137,7 +142,7 @@ function indexTriggers({ resources }: Configuration) {
 function createDeclaration(
   { body, origin, range }: Pick<Resource, "body" | "origin" | "range">,
   { allowances, notifies, calls, hosts, ...inherit }: InheritedSettings,
-): Declaration {
+): ResourceDeclarationInfo {
   const login = new Map([
     ...inherit.login,
     ...(origin === undefined ? getLoginSettings(body) : (origin.writtenLogin ?? [])),

@@ -4,9 +4,9 @@
  * `tofu show -json`.
  */
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import { findReferences, type Reference } from "../../lang/eval/references.ts";
+import { type ExpressionReference, findReferences } from "../../lang/eval/references.ts";
 import { createScope } from "../../lang/eval/scope.ts";
-import type { Body, Expression } from "../../lang/hcl/tree.ts";
+import type { Expression, HclBody } from "../../lang/hcl/tree.ts";
 import { withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
@@ -31,7 +31,7 @@ function constantJson(expression: Expression): string | undefined {
  * Formats the arguments and nested blocks of a body as a JSON object. Items that are not in the schema, including
  * `dynamic` blocks, are omitted.
  */
-export function bodyJson(body: Body, schema: BlockSchema): string {
+export function bodyJson(body: HclBody, schema: BlockSchema): string {
   const members: Record<string, string> = {};
   const repeated = new Map<string, string[]>();
   for (const item of body.items) {
@@ -53,7 +53,7 @@ const isRepeated = ({ repeated }: BlockSchema & { readonly repeated?: boolean })
   repeated === true;
 
 /** Returns a reference and its prefixes. For example, `a.b["c"].d` yields `a.b["c"].d`, `a.b["c"]` and `a.b`. */
-function listReferencePrefixes({ root, steps }: Reference): readonly string[] {
+function listReferencePrefixes({ root, steps }: ExpressionReference): readonly string[] {
   const { subject, rest, containers } = splitReference(root, steps);
   const inside = rest.map((_, i) => rest.slice(0, rest.length - i).reduce(appendStep, subject));
   return [...inside, subject, ...containers];

@@ -3,8 +3,8 @@
  * Source: https://opentofu.org/docs/internals/json-format/
  */
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
-export { changesHost, classifyEffect, type Effect } from "./change-effect.ts";
-export { collectDeclarations, type Declarations, getProviderLogin } from "./declarations.ts";
+export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";
+export { type ConfigurationDeclarations, collectDeclarations, getProviderLogin } from "./declarations.ts";
 export { exactJson, objectJson, plainJson } from "./exact-json.ts";
 export { sortInstances } from "./modules-json.ts";
 export { changeJson, planJson } from "./plan-json.ts";

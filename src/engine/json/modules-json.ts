@@ -6,7 +6,7 @@ import { providerSource } from "../../compiler/index.ts";
 import {
   formatModulePath,
   type InstanceAddress,
-  type ModuleStep,
+  type ModulePathSegment,
   parseAddress,
 } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -15,7 +15,7 @@ import { compareKeys } from "../state/write-state.ts";
 import { arrayJson, objectJson, plainJson } from "./exact-json.ts";
 
 /** The fields that identify a resource instance. */
-export interface InstanceName {
+export interface InstanceAddressFields {
   /** The full address, such as `module.a.conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly type: string;
@@ -24,7 +24,7 @@ export interface InstanceName {
 }
 
 /** Returns the JSON fields that identify an instance in a resource change or a resource object. */
-export const instanceFields = ({ address, type, name, key }: InstanceName) => {
+export const instanceFields = ({ address, type, name, key }: InstanceAddressFields) => {
   const module = formatModulePath({ modules: getModulePath(address) });
   return {
     address: plainJson(address),
@@ -46,7 +46,7 @@ export const urnJson = (address: string, urnOf: UrnResolver): string | undefined
 const getModulePath = (address: string): InstanceAddress["modules"] => parseAddress(address)?.modules ?? [];
 
 /** Sorts instances as OpenTofu does: by module, type, name and key. */
-export function sortInstances<T extends InstanceName>(items: readonly T[]): readonly T[] {
+export function sortInstances<T extends InstanceAddressFields>(items: readonly T[]): readonly T[] {
   const modules = new Map(items.map(({ address }) => [address, getModulePath(address)]));
   return [...items].sort(
     (a, b) =>
@@ -57,7 +57,7 @@ export function sortInstances<T extends InstanceName>(items: readonly T[]): read
   );
 }
 
-function compareModules(a: readonly ModuleStep[], b: readonly ModuleStep[]): number {
+function compareModules(a: readonly ModulePathSegment[], b: readonly ModulePathSegment[]): number {
   if (a.length !== b.length) return a.length - b.length;
   for (const [i, step] of a.entries()) {
     const other = b[i]!;
@@ -74,7 +74,10 @@ interface ModuleNode {
 }
 
 /** Formats instances as a `root_module` object with nested child modules. */
-export function modulesJson<T extends InstanceName>(items: readonly T[], json: (item: T) => string): string {
+export function modulesJson<T extends InstanceAddressFields>(
+  items: readonly T[],
+  json: (item: T) => string,
+): string {
   const root: ModuleNode = { resources: [], children: new Map() };
   for (const item of sortInstances(items)) {
     let node = root;

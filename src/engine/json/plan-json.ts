@@ -18,7 +18,7 @@ import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { classifyEffect } from "./change-effect.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
-import { collectDeclarations, type Declarations } from "./declarations.ts";
+import { type ConfigurationDeclarations, collectDeclarations } from "./declarations.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { instanceFields, modulesJson, sortInstances, urnJson } from "./modules-json.ts";
 import { outputChangesJson, plannedOutputsJson, priorOutputsJson } from "./plan-outputs-json.ts";
@@ -110,9 +110,9 @@ function priorStateJson(plan: Plan, urnOf: UrnResolver): string {
 
 const unknownPrior = { schemaVersion: 0, tainted: false, dependencies: [] } as const;
 
-interface ChangeContext {
+interface ChangeJsonContext {
   readonly urnOf: UrnResolver;
-  readonly declarations: Declarations;
+  readonly declarations: ConfigurationDeclarations;
 }
 
 /**
@@ -122,7 +122,7 @@ interface ChangeContext {
  */
 export function changeJson(
   change: PlannedChange,
-  { urnOf, declarations }: ChangeContext,
+  { urnOf, declarations }: ChangeJsonContext,
   shown = change,
 ): string {
   const { decision, before, after, host, circuit, member, unread, movedFrom, importing } = shown;
@@ -153,7 +153,7 @@ export function changeJson(
   });
 }
 
-function stepData(change: PlannedChange, declarations: Declarations) {
+function stepData(change: PlannedChange, declarations: ConfigurationDeclarations) {
   const { written = null, notifies = [], allowances = [] } = declarations.of(change.address) ?? {};
   const active = !isNull(change.after) && getPath(change.after, at("when"))?.data !== false;
   return {

@@ -11,28 +11,28 @@ import type { OutputChange } from "../plan.ts";
 import { exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { unknownMask } from "./value-mask.ts";
 
-type Outputs = readonly OutputChange[];
+type PlannedOutputChanges = readonly OutputChange[];
 
 /**
  * Formats the `output_changes` field of a plan.
  *
  * @param shown copies of the outputs with masked secrets, whose values are written instead of the original ones
  */
-export const outputChangesJson = (outputs: Outputs, shown = outputs): string =>
+export const outputChangesJson = (outputs: PlannedOutputChanges, shown = outputs): string =>
   objectJson(
     Object.fromEntries(outputs.map((output, index) => [output.name, changeJson(output, shown[index]!)])),
   );
 
 /** Formats the planned output values. Returns undefined if no outputs are planned. */
-export const plannedOutputsJson = (outputs: Outputs): string | undefined =>
+export const plannedOutputsJson = (outputs: PlannedOutputChanges): string | undefined =>
   outputMapJson(outputs, ({ after, sensitive }) => after && outputJson(after, sensitive));
 
 /** Formats the output values of the prior state. Returns undefined if the state has no outputs. */
-export const priorOutputsJson = (outputs: Outputs): string | undefined =>
+export const priorOutputsJson = (outputs: PlannedOutputChanges): string | undefined =>
   outputMapJson(outputs, ({ before, sensitive }) => before && outputJson(before, sensitive));
 
 function outputMapJson(
-  outputs: Outputs,
+  outputs: PlannedOutputChanges,
   json: (output: OutputChange) => string | undefined,
 ): string | undefined {
   const texts = outputs.flatMap((output) => {

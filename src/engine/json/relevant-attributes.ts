@@ -4,9 +4,15 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
 import { type Configuration, collectResourceExpressions, type ModuleCall } from "../../compiler/index.ts";
-import { findReferences, type Reference } from "../../lang/eval/references.ts";
+import { type ExpressionReference, findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { formatAddress, inModule, type ModuleStep, parseAddress, withKey } from "../../values/address.ts";
+import {
+  formatAddress,
+  inModule,
+  type ModulePathSegment,
+  parseAddress,
+  withKey,
+} from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Plan } from "../plan.ts";
@@ -19,11 +25,11 @@ export interface RelevantAttribute {
 }
 
 /** The root module or an instance of a child module. */
-interface ModuleContext {
+interface ModuleReferenceScope {
   /** The module address, such as `module.a["x"]`. It is empty for the root module. */
   readonly address: string;
   readonly configuration: Configuration;
-  readonly caller: { readonly origin: ModuleContext; readonly call: ModuleCall } | undefined;
+  readonly caller: { readonly origin: ModuleReferenceScope; readonly call: ModuleCall } | undefined;
 }
 
 /** Returns the attributes that contribute to a plan's changes, sorted and without duplicates. */
@@ -34,12 +40,12 @@ export function findRelevantAttributes(
   const origins = collectModules(plan, { address: "", configuration, caller: undefined });
   const found = new Map<string, RelevantAttribute>();
   const seen = new Set<string>();
-  const follow = ({ name, expression, origin }: NamedExpression): void => {
+  const follow = ({ name, expression, origin }: NamedValueExpression): void => {
     if (seen.has(name)) return;
     seen.add(name);
     visit(expression, origin);
   };
-  const visit = (expression: Expression, origin: ModuleContext): void => {
+  const visit = (expression: Expression, origin: ModuleReferenceScope): void => {
     for (const reference of findReferences(expression)) {
       const one = resolveAttribute(reference, origin);
       if (one !== undefined) found.set(JSON.stringify([one.resource, one.attribute]), one);
@@ -51,9 +57,15 @@ export function findRelevantAttributes(
 }
 
 /** Returns the modules that contain planned instances, together with their ancestors, keyed by address. */
-function collectModules({ changes }: Plan, root: ModuleContext): ReadonlyMap<string, ModuleContext> {
+function collectModules(
+  { changes }: Plan,
+  root: ModuleReferenceScope,
+): ReadonlyMap<string, ModuleReferenceScope> {
   const origins = new Map([[root.address, root]]);
-  const enter = (caller: ModuleContext, { name, key }: ModuleStep): ModuleContext | undefined => {
+  const enter = (
+    caller: ModuleReferenceScope,
+    { name, key }: ModulePathSegment,
+  ): ModuleReferenceScope | undefined => {
     const call = caller.configuration.modules.get(name);
     if (call?.configuration === undefined) return undefined;
     const address = inModule(caller.address, withKey(`module.${name}`, key));
@@ -66,14 +78,14 @@ function collectModules({ changes }: Plan, root: ModuleContext): ReadonlyMap<str
     return origin;
   };
   for (const { address } of changes) {
-    let origin: ModuleContext | undefined = root;
+    let origin: ModuleReferenceScope | undefined = root;
     for (const step of parseAddress(address)?.modules ?? []) origin = origin && enter(origin, step);
   }
   return origins;
 }
 
 /** Yields every expression of the changed resources and changed root outputs. */
-function* walkChangedExpressions(plan: Plan, origins: ReadonlyMap<string, ModuleContext>) {
+function* walkChangedExpressions(plan: Plan, origins: ReadonlyMap<string, ModuleReferenceScope>) {
   const changed = new Set(
     plan.changes.flatMap(({ decision, address }) => {
       const parsed = decision.action === "none" ? undefined : parseAddress(address);
@@ -92,18 +104,18 @@ function* walkChangedExpressions(plan: Plan, origins: ReadonlyMap<string, Module
 }
 
 /** A named expression: a local value, a module input variable or a module output. */
-interface NamedExpression {
+interface NamedValueExpression {
   readonly name: string;
   readonly expression: Expression;
   /** The module in which the expression is evaluated. */
-  readonly origin: ModuleContext;
+  readonly origin: ModuleReferenceScope;
 }
 
 function resolveNamedExpressions(
-  reference: Reference,
-  origin: ModuleContext,
-  origins: ReadonlyMap<string, ModuleContext>,
-): readonly NamedExpression[] {
+  reference: ExpressionReference,
+  origin: ModuleReferenceScope,
+  origins: ReadonlyMap<string, ModuleReferenceScope>,
+): readonly NamedValueExpression[] {
   const { root, steps } = reference;
   const [first] = steps;
   if (first === undefined || !("attribute" in first)) return [];
@@ -133,10 +145,10 @@ function resolveNamedExpressions(
  */
 function resolveModuleOutputs(
   name: string,
-  { steps, remainingSteps: beyond = [] }: Reference,
-  origin: ModuleContext,
-  origins: ReadonlyMap<string, ModuleContext>,
-): readonly NamedExpression[] {
+  { steps, remainingSteps: beyond = [] }: ExpressionReference,
+  origin: ModuleReferenceScope,
+  origins: ReadonlyMap<string, ModuleReferenceScope>,
+): readonly NamedValueExpression[] {
   const call = origin.configuration.modules.get(name);
   const [, ...after]: readonly (PathStep | undefined)[] = [...steps, ...beyond];
   const isSingle = call?.forEach === undefined && call?.count === undefined;
@@ -158,8 +170,8 @@ function resolveModuleOutputs(
 }
 
 function resolveAttribute(
-  { root, steps: [name, ...after] }: Reference,
-  { address: module, configuration: { resources } }: ModuleContext,
+  { root, steps: [name, ...after] }: ExpressionReference,
+  { address: module, configuration: { resources } }: ModuleReferenceScope,
 ): RelevantAttribute | undefined {
   if (name === undefined || !("attribute" in name)) return undefined;
   const local = `${root}.${name.attribute}`;

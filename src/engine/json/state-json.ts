@@ -11,7 +11,7 @@ import { type StateFile, type StateOutput, stateToolVersion } from "../state/sta
 import { decodeStoredInstance, listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
 import { exactJson, objectJson, plainJson } from "./exact-json.ts";
-import { type InstanceName, instanceFields, modulesJson, urnJson } from "./modules-json.ts";
+import { type InstanceAddressFields, instanceFields, modulesJson, urnJson } from "./modules-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
 /**
@@ -43,7 +43,7 @@ export const stateValuesJson = (members: {
   readonly root_module: string;
 }): string => objectJson(members);
 
-function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnResolver): string {
+function resourceJson(instance: StoredInstance & InstanceAddressFields, urnOf: UrnResolver): string {
   const { stored } = instance;
   const value = decodeStoredInstance(instance);
   const texts =
@@ -55,7 +55,7 @@ function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnResolve
 
 /** Formats an instance in the state. The last argument holds its attributes and sensitive mask as JSON strings. */
 export const storedInstanceJson = (
-  instanceName: InstanceName,
+  instanceName: InstanceAddressFields,
   stored: {
     readonly schemaVersion: number;
     readonly tainted: boolean;

@@ -8,9 +8,9 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
-import { PhaseValues } from "../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../evaluate/names/phase-values.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
@@ -44,7 +44,7 @@ import { checkMissedNotifications, type PendingRemoval, UnappliedInstances } fro
  */
 export async function buildPlan(
   options: PlanningOptions,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<PlanningResult | undefined> {
   const { loaded, mode, moves, selection } = options;
   const found = await readHosts(options, problems);
@@ -120,7 +120,7 @@ const emptyPlanResult = {
 /** The refreshed instances, plus the host concurrency limiter and login cache that planning reuses. */
 type RefreshResult = Pick<PlanningState, "refreshed" | "interruptedCreates" | "deposed" | "window" | "share">;
 
-async function readHosts(options: PlanningOptions, problems: Problems): Promise<RefreshResult> {
+async function readHosts(options: PlanningOptions, problems: DiagnosticCollector): Promise<RefreshResult> {
   const { loaded, provider, state, imports, events, mode, selection } = options;
   const window = createHostLimiter();
   const share = createValueInterner();
@@ -155,9 +155,9 @@ async function readHosts(options: PlanningOptions, problems: Problems): Promise<
 function createPlanningState(
   options: PlanningOptions,
   found: RefreshResult,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): PlanningState {
-  const values = new PhaseValues();
+  const values = new ResourceValueStore();
   const scopes = createScopeFactory(options.loaded.evalContext, values, (problem) =>
     problems.report(problem),
   );
@@ -179,7 +179,10 @@ function createPlanningState(
  *
  * @returns the results of the checks and conditions that this run evaluates
  */
-async function planConfigured(planning: PlanningState, problems: Problems): Promise<readonly CheckResult[]> {
+async function planConfigured(
+  planning: PlanningState,
+  problems: DiagnosticCollector,
+): Promise<readonly CheckResult[]> {
   const { scopes, loaded, selection } = planning;
   await planResources(planning, problems);
   if (!problems.failed) evaluateNamedValues(scopes, loaded);
@@ -197,7 +200,7 @@ async function planConfigured(planning: PlanningState, problems: Problems): Prom
 
 function planOutputsForMode(
   { mode, selection, scopes, loaded, state }: PlanningState,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Plan["outputs"] {
   if (mode === "destroy") return selection.isPartial ? [] : planOutputs(undefined, loaded, state, problems);
   const outputs = planOutputs(scopes, loaded, state, problems);
@@ -205,7 +208,7 @@ function planOutputsForMode(
 }
 
 /** Reports import blocks that target an instance key which the resource does not have. */
-function reportUnplannedImports({ imports, planned }: PlanningState, problems: Problems): void {
+function reportUnplannedImports({ imports, planned }: PlanningState, problems: DiagnosticCollector): void {
   for (const target of imports.values()) {
     const instances = planned.get(target.resource);
     if (instances !== undefined && !instances.some(({ key }) => key === target.key))
@@ -214,7 +217,10 @@ function reportUnplannedImports({ imports, planned }: PlanningState, problems: P
 }
 
 /** Reports `-replace` addresses that are not in the state. */
-function reportUnknownReplacements({ replace, refreshed }: PlanningState, problems: Problems): void {
+function reportUnknownReplacements(
+  { replace, refreshed }: PlanningState,
+  problems: DiagnosticCollector,
+): void {
   if (replace.size === 0) return;
   const known = [...refreshed.values()].flatMap((instances) =>
     [...instances.values()].map(({ subject }) => subject.address),

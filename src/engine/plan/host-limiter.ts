@@ -7,7 +7,7 @@
 const defaultMaxHosts = 128;
 
 /** Runs tasks while limiting the number of hosts that are active at the same time. */
-export interface HostLimiter {
+export interface HostConcurrencyLimiter {
   /**
    * Runs a task for a host. The task starts immediately if the host is already active, a slot is free, or `host` is
    * undefined. Otherwise it waits for a free slot and then starts together with all other queued tasks for that host.
@@ -15,7 +15,7 @@ export interface HostLimiter {
   run<T>(host: string | undefined, work: () => Promise<T>): Promise<T>;
 }
 
-export function createHostLimiter(size: number = defaultMaxHosts): HostLimiter {
+export function createHostLimiter(size: number = defaultMaxHosts): HostConcurrencyLimiter {
   const running = new Map<string, number>();
   const waiting = new Map<string, (() => void)[]>();
 

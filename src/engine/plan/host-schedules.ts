@@ -7,7 +7,7 @@ import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/host-
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-reporter.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -20,7 +20,7 @@ export function buildHostSchedules(
   loaded: LoadedConfiguration,
   instances: readonly PlannedInstance[],
   scopes: ScopeFactory,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ReadonlyMap<string, HostSchedule> {
   const hostSchedules = new Map<string, HostSchedule>();
   for (const { circuit, module } of loaded.circuits.values()) {

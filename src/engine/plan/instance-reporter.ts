@@ -2,11 +2,11 @@
 import { isHostLevelDiagnostic } from "../../core/index.ts";
 import { type Diagnostic, type DiagnosticLocation, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Body } from "../../lang/hcl/tree.ts";
+import type { HclBody } from "../../lang/hcl/tree.ts";
 import { type StepIdentity, stepName } from "../../values/step-name.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { settingRange } from "../evaluate/resources/setting-range.ts";
-import type { InstanceSubject } from "../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
 
 /** Returns the fields that identify an instance in a diagnostic. */
 export function instanceLocation(instance: StepIdentity): DiagnosticLocation {
@@ -24,9 +24,9 @@ export function instanceLocation(instance: StepIdentity): DiagnosticLocation {
  * range. The callback returns true if none of the diagnostics is an error.
  */
 export function createInstanceReporter(
-  problems: Problems,
-  subject: InstanceSubject,
-  body: Body | undefined,
+  problems: DiagnosticCollector,
+  subject: InstanceIdentity,
+  body: HclBody | undefined,
   owner: SourceRange | undefined,
 ): (diagnostics: readonly Diagnostic[]) => boolean {
   const declared = body === undefined ? undefined : { body, range: owner };
@@ -50,8 +50,8 @@ export function createInstanceReporter(
  * @param declared the body and range of the instance's block, or undefined if it is no longer configured
  */
 export function withInstanceLocation(
-  subject: InstanceSubject,
-  declared: { readonly body: Body; readonly range: SourceRange | undefined } | undefined,
+  subject: InstanceIdentity,
+  declared: { readonly body: HclBody; readonly range: SourceRange | undefined } | undefined,
   diagnostic: Diagnostic,
 ): Diagnostic {
   // A problem with the whole host is not caused by any particular step, so it has no source range.

@@ -4,7 +4,7 @@ import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { loadForEvaluation } from "../evaluate/load.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
-import { Problems } from "../evaluate/problems.ts";
+import { DiagnosticCollector } from "../evaluate/problems.ts";
 import { getInstanceSubject } from "../evaluate/resources/subject.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { createLoginLookup } from "./logins.ts";
@@ -22,7 +22,7 @@ const text = `resource "conn3x_file" "web__kept" {
 
 function loadLogins() {
   const planTime = new Date();
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const functions = createFunctions(".", { planTime });
   const configuration = parseTestConfiguration(text);
   const loaded = loadForEvaluation(

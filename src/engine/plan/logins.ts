@@ -3,7 +3,7 @@
  * the state whenever it can be evaluated before planning.
  */
 
-import { type Endpoint, getEndpoint } from "../../host/login/index.ts";
+import { getEndpoint, type SshEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
@@ -13,14 +13,14 @@ import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import {
-  type Expansion,
   expandResource,
   getInstanceBindings,
   hasKey,
+  type InstanceExpansion,
   listInstanceKeys,
 } from "../evaluate/resources/expansion.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { circuitNames, getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
+import { circuitNames, getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
 export interface LoginLookup {
@@ -38,7 +38,7 @@ export interface LoginLookup {
    *
    * @param stored the instance's object in the state
    */
-  forRemovedInstance(subject: InstanceSubject, stored: Value): Value | undefined;
+  forRemovedInstance(subject: InstanceIdentity, stored: Value): Value | undefined;
 }
 
 interface InstanceRef {
@@ -54,8 +54,8 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
     unknownResources,
     () => undefined,
   );
-  const expansions = new Map<string, Expansion | undefined>();
-  const getExpansion = ({ resource, module }: LoadedResource): Expansion | undefined => {
+  const expansions = new Map<string, InstanceExpansion | undefined>();
+  const getExpansion = ({ resource, module }: LoadedResource): InstanceExpansion | undefined => {
     const { address } = resource;
     if (!expansions.has(address)) {
       expansions.set(address, expandResource(resource, scopes.scope({}, undefined, module)).expansion);
@@ -102,12 +102,12 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
       if (login !== undefined) yield login;
     }
   }
-  const endpoints = new Map<string, ReadonlyMap<Endpoint, Value>>();
+  const endpoints = new Map<string, ReadonlyMap<SshEndpoint, Value>>();
   /** Returns the logins of a circuit's hosts, indexed by endpoint. */
-  const byEndpoint = (circuit: string): ReadonlyMap<Endpoint, Value> => {
+  const byEndpoint = (circuit: string): ReadonlyMap<SshEndpoint, Value> => {
     const known = endpoints.get(circuit);
     if (known !== undefined) return known;
-    const found = new Map<Endpoint, Value>();
+    const found = new Map<SshEndpoint, Value>();
     for (const instances of instancesByHost(circuit).values()) {
       const [login] = evaluateLogins(instances);
       const endpoint = getEndpoint(login);

@@ -7,10 +7,10 @@ import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyFinite, isWhollyKnown } from "../../values/walk.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { ephemeralOutputError } from "../evaluate/variables/ephemeral.ts";
 import type { OutputChange } from "../plan.ts";
-import type { State } from "../state/state.ts";
+import type { MutableState } from "../state/state.ts";
 import { outputValue } from "../state/stored-object.ts";
 
 /**
@@ -32,8 +32,8 @@ export function keepStoredIfUnknown(outputs: readonly OutputChange[]): readonly 
 export function planOutputs(
   scopes: ScopeFactory | undefined,
   loaded: LoadedConfiguration,
-  state: State,
-  problems: Problems,
+  state: MutableState,
+  problems: DiagnosticCollector,
 ): readonly OutputChange[] {
   const after = scopes === undefined ? new Map<string, Value>() : evaluateOutputs(scopes, loaded, problems);
   const names = new Set([...after.keys(), ...state.outputs.keys()]);
@@ -70,7 +70,7 @@ export function evaluateNamedValues(scopes: ScopeFactory, { modules }: LoadedCon
 export function evaluateOutputs(
   scopes: ScopeFactory,
   loaded: LoadedConfiguration,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const output of loaded.configuration.outputs.values()) {

@@ -5,7 +5,7 @@
  */
 import { unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { createInstanceReporter } from "./instance-reporter.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -21,7 +21,7 @@ export async function planData(
   planning: PlanningState,
   { resource, after }: LoadedResource,
   instances: readonly InstanceToPlan[],
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<boolean> {
   const { scopes, provider, planned, values, reads } = planning;
   const isDeferred = after.some((address) =>

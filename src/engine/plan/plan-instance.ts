@@ -17,12 +17,12 @@ import { containsAnyMark, type MarkedPath, unmarkDeep } from "../../values/marks
 import { pack } from "../../values/packed-value.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
+import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
-import type { InstanceSubject } from "../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import {
   conditionErrors,
@@ -40,7 +40,7 @@ import { destroyPreventedError } from "./stored/plan-delete.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The evaluated configuration of one instance. */
-export interface ConfiguredObject {
+export interface EvaluatedInstanceConfig {
   /** The configured object, with its marks removed. */
   readonly config: Value;
   /** The paths in `config` that were marked as sensitive or ephemeral. */
@@ -50,9 +50,9 @@ export interface ConfiguredObject {
 /** The inputs for planning one resource instance. */
 export interface InstanceToPlan {
   /** The instance's configuration, if it has already been evaluated and validated. */
-  readonly validated: ConfiguredObject | undefined;
+  readonly validated: EvaluatedInstanceConfig | undefined;
   readonly loaded: LoadedResource;
-  readonly subject: InstanceSubject;
+  readonly subject: InstanceIdentity;
   readonly key: InstanceKey;
   readonly self: InstanceBindings;
   /** The stored instance after the refresh, or undefined if it is not in the state. */
@@ -80,7 +80,7 @@ export async function planInstance(
   instance: InstanceToPlan,
   scopes: ScopeFactory,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<PlannedInstance | undefined> {
   const { loaded, subject, self, refreshed } = instance;
   const { type, resource } = loaded;
@@ -120,14 +120,14 @@ export async function planInstance(
 }
 
 /** An instance with its evaluated configuration and existing object, ready to be sent to the provider. */
-interface ConfiguredInstanceInput extends ConfiguredObject {
+interface ProviderPlanInput extends EvaluatedInstanceConfig {
   readonly instance: InstanceToPlan;
   /** The existing object, or undefined if the instance is new or its object has disappeared. */
   readonly existing: RefreshedInstance | undefined;
 }
 
 function toPlannedInstance(
-  { final }: PlanResponses,
+  { final }: ProviderPlanResponses,
   {
     instance,
     config,
@@ -135,7 +135,7 @@ function toPlannedInstance(
     existing,
     decision,
     accesses,
-  }: ConfiguredInstanceInput & Pick<PlannedInstance, "decision" | "accesses">,
+  }: ProviderPlanInput & Pick<PlannedInstance, "decision" | "accesses">,
 ): PlannedInstance {
   const { loaded, subject, key, self, interruptedCreate, unsettled } = instance;
   const { type, resource } = loaded;
@@ -172,7 +172,7 @@ function toPlannedInstance(
  */
 function withSchemaMarks(
   marks: readonly MarkedPath[],
-  type: LoadedType,
+  type: ResourceTypeInfo,
   object: Value,
 ): readonly MarkedPath[] {
   const reported = findSensitivePaths(type, object);
@@ -216,7 +216,7 @@ export function evaluateInstanceConfig(
   scopes: ScopeFactory,
   accesses: ResourceAccess[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
-): ConfiguredObject | undefined {
+): EvaluatedInstanceConfig | undefined {
   const reported: Diagnostic[] = [];
   const value = loaded.decoder.decode(scopes.scope(self, accesses, loaded.module), (diagnostic) =>
     reported.push(diagnostic),
@@ -239,7 +239,7 @@ function withIgnoredChanges(
   return applyIgnoreChanges(type.schema, config, refreshed.object, ignoreChanges);
 }
 
-interface PlanResponses {
+interface ProviderPlanResponses {
   /** The provider's response to the first plan request, which normally concerns the existing object. */
   readonly first: PlanResponse;
   /** For a replacement, the provider's plan for the new object. Otherwise it is the same as `first`. */
@@ -274,8 +274,8 @@ async function requestPlans(
     marks,
     existing,
     dependencies,
-  }: ConfiguredInstanceInput & { readonly dependencies: readonly DependencyChange[] },
-): Promise<PlanResponses> {
+  }: ProviderPlanInput & { readonly dependencies: readonly DependencyChange[] },
+): Promise<ProviderPlanResponses> {
   const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
@@ -302,7 +302,7 @@ async function requestPlans(
 
 /** Extends the provider's decision with forced replacements, `create_before_destroy` and changing dependencies. */
 function buildDecision(
-  { first }: PlanResponses,
+  { first }: ProviderPlanResponses,
   { loaded, refreshed, replacing }: InstanceToPlan,
   existing: RefreshedInstance | undefined,
   dependencies: readonly DependencyChange[],

@@ -8,7 +8,7 @@ import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
-import type { Problems } from "../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { expandResource, getInstanceBindings, listInstanceKeys } from "../evaluate/resources/expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/subject.ts";
 import { planData } from "./plan-data.ts";
@@ -25,7 +25,7 @@ import { setUnappliedValue } from "./unapplied-instances.ts";
  * `depends_on` affects only the apply order and does not delay planning, which lets more queries be sent to a host
  * together.
  */
-export async function planResources(planning: PlanningState, problems: Problems): Promise<void> {
+export async function planResources(planning: PlanningState, problems: DiagnosticCollector): Promise<void> {
   const started = new Map<string, Promise<void>>();
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read now only if none of its dependencies changes, so all of them must be planned first.
@@ -55,7 +55,7 @@ function findReplaceReason(
   loaded: LoadedResource,
   key: InstanceKey,
   self: InstanceBindings,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Reason | undefined {
   const triggered = evaluateReplaceTriggers(loaded, self, planning, (problem) => problems.report(problem));
   if (triggered !== undefined) return triggered;
@@ -67,7 +67,7 @@ function findReplaceReason(
 async function planResource(
   planning: PlanningState,
   loaded: LoadedResource,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<void> {
   const { scopes, provider, values } = planning;
   const { address } = loaded.resource;
@@ -109,7 +109,7 @@ function selectInstances(
   planning: PlanningState,
   { resource, notifiers }: LoadedResource,
   instances: readonly InstanceToPlan[],
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ReadonlySet<InstanceToPlan> | undefined {
   const { selection, unapplied, values, planned } = planning;
   if (!selection.isPartial) return new Set(instances);
@@ -145,7 +145,7 @@ const mayBeInEffect = ({ planned }: PlannedInstance): boolean =>
 function expandInstances(
   planning: PlanningState,
   loaded: LoadedResource,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): readonly InstanceToPlan[] | undefined {
   const { resource, type, module } = loaded;
   const { address } = resource;

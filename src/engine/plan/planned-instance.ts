@@ -9,10 +9,10 @@ import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
+import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
-import type { InstanceSubject } from "../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moves.ts";
@@ -20,13 +20,13 @@ import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The planned action for one instance, with all the data needed to apply it. */
 export interface PlannedInstance {
-  readonly subject: InstanceSubject;
+  readonly subject: InstanceIdentity;
   /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
   /** The key of the deposed object to delete. It is absent for the instance's current object. */
   readonly deposed?: string;
-  readonly type: LoadedType;
+  readonly type: ResourceTypeInfo;
   /** The configured resource, or undefined if it was removed from the configuration. */
   readonly loaded: LoadedResource | undefined;
   /** The existing object, or undefined if the object does not exist yet. */
@@ -66,7 +66,7 @@ export interface PlannedInstance {
 }
 
 /** The plan for one instance of a data source. */
-export interface PlannedRead {
+export interface PlannedDataSourceRead {
   readonly instance: PlannedInstance;
   /** The marked result of the read, or undefined if the read is deferred until apply. */
   readonly object: Value | undefined;
@@ -86,7 +86,7 @@ export const objectName = ({
  * Marks the sensitive attributes of an object. Null and missing attributes stay unmarked, because they contain nothing
  * to hide.
  */
-export function markedObject(type: LoadedType, object: Value, marks: readonly MarkedPath[]): Value {
+export function markedObject(type: ResourceTypeInfo, object: Value, marks: readonly MarkedPath[]): Value {
   const set = withDerivedMarks(type.schema, marks).filter(({ path }) => {
     const value = getPath(object, path);
     return value !== undefined && !isNull(value);

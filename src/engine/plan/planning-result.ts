@@ -1,28 +1,38 @@
 /** @module Combines the decisions for all instances into the displayed plan and the data needed to apply it. */
 
-import { keepObject, type ObjectChange, type Retention, removesObject } from "../../core/index.ts";
+import {
+  keepObject,
+  type ObjectChange,
+  type ObjectRetentionReason,
+  removesObject,
+} from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import { nullValue } from "../../values/value.ts";
 import { type HostSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
-import type { Problems } from "../evaluate/problems.ts";
-import type { Expansion } from "../evaluate/resources/expansion.ts";
+import type { DiagnosticCollector } from "../evaluate/problems.ts";
+import type { InstanceExpansion } from "../evaluate/resources/expansion.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral.ts";
-import type { Plan, PlannedChange, PlanPart } from "../plan.ts";
+import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
 import { findSharedObjects } from "./objects/shared-objects.ts";
 import { findUnselectedObjects } from "./objects/unselected-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
-import { objectName, type PlannedInstance, type PlannedRead, toPlannedChange } from "./planned-instance.ts";
+import {
+  objectName,
+  type PlannedDataSourceRead,
+  type PlannedInstance,
+  toPlannedChange,
+} from "./planned-instance.ts";
 import type { PlanningState } from "./planning-state.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./reasons.ts";
-import type { Moves } from "./stored/moves.ts";
+import type { MovedInstancesByAddress } from "./stored/moves.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
 /** The result of planning: the plan that is shown to the user, and the internal data needed to apply it. */
 export interface PlanningResult {
   readonly plan: Plan;
   readonly refreshed: RefreshedInstances;
-  readonly moves: Moves;
+  readonly moves: MovedInstancesByAddress;
   /** The refreshed objects whose creation an earlier run started but did not finish. */
   readonly interruptedCreates: RefreshedInstances;
   /** The refreshed deposed objects that earlier runs left behind. */
@@ -31,10 +41,10 @@ export interface PlanningResult {
   readonly deletes: readonly PlannedInstance[];
   /** All instances that are not deleted, including unchanged ones, in dependency order. */
   readonly others: readonly PlannedInstance[];
-  readonly reads: readonly PlannedRead[];
+  readonly reads: readonly PlannedDataSourceRead[];
   /** The steps that would notify a planned handler, but are excluded from this run and are not in the state yet. */
   readonly unappliedNotifiers: readonly InstanceToPlan[];
-  readonly expansions: ReadonlyMap<string, Expansion>;
+  readonly expansions: ReadonlyMap<string, InstanceExpansion>;
   /**
    * The host schedules by circuit name. Circuits that use the default order and failure policy without a rollout have
    * no entry.
@@ -53,7 +63,7 @@ export function assemblePlan(
   deletes: readonly PlannedInstance[],
   outputs: Plan["outputs"],
   hostSchedules: PlanningResult["hostSchedules"],
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): PlanningResult {
   const {
     loaded,
@@ -120,7 +130,10 @@ export function assemblePlan(
 }
 
 /** Converts newly planned instances to a plan fragment, before the whole plan is complete. Replacements are omitted. */
-export function toPlanPart(planning: PlanningState, instances: readonly PlannedInstance[]): PlanPart {
+export function toPlanPart(
+  planning: PlanningState,
+  instances: readonly PlannedInstance[],
+): StreamedResourceChanges {
   const settled = instances.filter(({ decision }) => decision.action !== "replace");
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
   const others = [...referred].flatMap((address) => planning.planned.get(address) ?? []);
@@ -150,7 +163,10 @@ function withDependants(
 }
 
 /** Changes the decision so that the object stays on the host if another instance also manages it. */
-function keepIfShared(instance: PlannedInstance, shared: ReadonlyMap<string, Retention>): PlannedInstance {
+function keepIfShared(
+  instance: PlannedInstance,
+  shared: ReadonlyMap<string, ObjectRetentionReason>,
+): PlannedInstance {
   const retention = shared.get(objectName(instance));
   return retention === undefined
     ? instance

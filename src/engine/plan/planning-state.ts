@@ -3,19 +3,19 @@
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
-import type { PhaseValues } from "../evaluate/names/phase-values.ts";
+import type { ResourceValueStore } from "../evaluate/names/phase-values.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { Expansion } from "../evaluate/resources/expansion.ts";
+import type { InstanceExpansion } from "../evaluate/resources/expansion.ts";
 import type { EventSink } from "../event.ts";
-import type { Plan, PlanPart } from "../plan.ts";
-import type { Selection } from "../select/selection.ts";
-import type { State, StateResource } from "../state/state.ts";
-import type { HostLimiter } from "./host-limiter.ts";
+import type { Plan, StreamedResourceChanges } from "../plan.ts";
+import type { InstanceSelection } from "../select/selection.ts";
+import type { MutableState, StateResource } from "../state/state.ts";
+import type { HostConcurrencyLimiter } from "./host-limiter.ts";
 import type { ValueInterner } from "./objects/value-interner.ts";
-import type { ConfiguredObject } from "./plan-instance.ts";
-import type { PlannedInstance, PlannedRead } from "./planned-instance.ts";
-import type { Imports } from "./stored/imports.ts";
-import type { Moves } from "./stored/moves.ts";
+import type { EvaluatedInstanceConfig } from "./plan-instance.ts";
+import type { PlannedDataSourceRead, PlannedInstance } from "./planned-instance.ts";
+import type { ImportTargetsByAddress } from "./stored/imports.ts";
+import type { MovedInstancesByAddress } from "./stored/moves.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
 import type { UnappliedInstances } from "./unapplied-instances.ts";
 
@@ -23,11 +23,11 @@ import type { UnappliedInstances } from "./unapplied-instances.ts";
 export interface PlanningOptions {
   readonly loaded: LoadedConfiguration;
   readonly provider: Provider;
-  readonly state: State;
+  readonly state: MutableState;
   /** The instances that `moved` blocks have given a new address, indexed by that new address. */
-  readonly moves: Moves;
+  readonly moves: MovedInstancesByAddress;
   /** The instances that this run imports. They have already been added to `state`. */
-  readonly imports: Imports;
+  readonly imports: ImportTargetsByAddress;
   /** The objects whose creation an earlier run started but did not finish. */
   readonly interruptedCreates: ReadonlyMap<string, StateResource>;
   /**
@@ -36,15 +36,15 @@ export interface PlanningOptions {
    */
   readonly isUnsettled: (resource: string, key: InstanceKey) => boolean;
   /** The configurations that were evaluated and validated before any host was read, indexed by instance address. */
-  readonly validated: ReadonlyMap<string, ConfiguredObject>;
+  readonly validated: ReadonlyMap<string, EvaluatedInstanceConfig>;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   /** The instances that are selected for this run. */
-  readonly selection: Selection;
+  readonly selection: InstanceSelection;
   /** The instance addresses that were passed to `-replace`. */
   readonly replace: ReadonlySet<string>;
   readonly events: EventSink;
-  readonly onPlanned?: ((part: PlanPart) => void) | undefined;
+  readonly onPlanned?: ((part: StreamedResourceChanges) => void) | undefined;
 }
 
 /** The planner's inputs together with the results that have been collected so far. */
@@ -54,14 +54,14 @@ export interface PlanningState extends Omit<PlanningOptions, "interruptedCreates
   readonly interruptedCreates: RefreshedInstances;
   /** The old objects that have been replaced but not yet deleted. */
   readonly deposed: readonly RefreshedInstance[];
-  readonly window: HostLimiter;
+  readonly window: HostConcurrencyLimiter;
   /** Interns logins, so that instances with equal logins share one value. */
   readonly share: ValueInterner;
-  readonly values: PhaseValues;
+  readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
-  readonly reads: PlannedRead[];
+  readonly reads: PlannedDataSourceRead[];
   readonly unapplied: UnappliedInstances;
-  readonly expansions: Map<string, Expansion>;
+  readonly expansions: Map<string, InstanceExpansion>;
   /**
    * The planned instances by resource address. A resource is added only if all of its instances were planned
    * successfully.

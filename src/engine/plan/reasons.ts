@@ -52,7 +52,7 @@ export function withReasons(
   const all = indexByResource(others);
   const changing = indexByResource(others.filter(isChanging));
   return instances.map((instance) => {
-    const among = (index: InstanceIndex) => () =>
+    const among = (index: PlannedInstancesByResource) => () =>
       findReferencedInstances(instance, index).map(({ subject, decision }) => ({
         address: subject.address,
         decision,
@@ -63,10 +63,10 @@ export function withReasons(
   });
 }
 
-type InstanceIndex = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
+type PlannedInstancesByResource = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
 
 /** Indexes instances by resource address and then by instance key. */
-export function indexByResource(instances: readonly PlannedInstance[]): InstanceIndex {
+export function indexByResource(instances: readonly PlannedInstance[]): PlannedInstancesByResource {
   const found = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const instance of instances) {
     const resource = found.get(instance.resource) ?? new Map<InstanceKey, PlannedInstance>();
@@ -78,7 +78,7 @@ export function indexByResource(instances: readonly PlannedInstance[]): Instance
 /** Returns the instances in `among` that the given instance's configuration refers to. */
 export function findReferencedInstances(
   { accesses, subject }: Pick<PlannedInstance, "accesses" | "subject">,
-  among: InstanceIndex,
+  among: PlannedInstancesByResource,
 ): readonly PlannedInstance[] {
   const found = new Set<PlannedInstance>();
   for (const { resource, of, key } of accesses) {

@@ -3,7 +3,7 @@
  * and, for a reference to an attribute, that attribute changes.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
@@ -29,7 +29,7 @@ export function evaluateReplaceTriggers(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
   self: InstanceBindings,
   { planned, scopes }: Pick<PlanningState, "planned" | "scopes">,
-  report: Report,
+  report: DiagnosticCallback,
 ): Reason | undefined {
   const found = lifecycle.replaceTriggeredBy.flatMap((trigger) => {
     const named = evaluateTriggerKey(trigger, scopes.scope(self, undefined, module), report);
@@ -56,7 +56,7 @@ function findTriggeringInstances(
   { path, expression, key: written }: ReplaceTrigger,
   address: string,
   instances: readonly PlannedInstance[],
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly PlannedInstance[] {
   const isOne = written !== undefined || path.length > 0;
   const referenced = isOne ? instances.filter(({ subject }) => subject.address === address) : instances;
@@ -76,7 +76,7 @@ function findTriggeringInstances(
 function evaluateTriggerKey(
   { key, expression }: ReplaceTrigger,
   scope: Scope,
-  report: Report,
+  report: DiagnosticCallback,
 ): { readonly key: InstanceKey } | undefined {
   if (key === undefined) return { key };
   const { value, diagnostics } = evaluate(key, scope);

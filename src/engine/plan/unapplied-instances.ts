@@ -5,8 +5,8 @@ import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
-import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
-import type { PhaseValues } from "../evaluate/names/phase-values.ts";
+import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load.ts";
+import type { ResourceValueStore } from "../evaluate/names/phase-values.ts";
 import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
@@ -62,10 +62,10 @@ export class UnappliedInstances {
  * Gives an unapplied instance a placeholder value for handlers to evaluate, in which `applied` is false and `revision`
  * is null.
  */
-export const setUnappliedValue = (values: PhaseValues, { loaded, key }: InstanceToPlan): void =>
+export const setUnappliedValue = (values: ResourceValueStore, { loaded, key }: InstanceToPlan): void =>
   values.set(loaded.resource.address, key, unappliedValue(loaded.type));
 
-function unappliedValue({ objectType }: LoadedType): Value {
+function unappliedValue({ objectType }: ResourceTypeInfo): Value {
   const attributes = objectType.kind === "object" ? Object.entries(objectType.attributes) : [];
   return objectValue(
     new Map(

@@ -11,7 +11,7 @@ type VariableDeclarations = Pick<Configuration, "variables">;
 const isEphemeral = ({ variables }: VariableDeclarations, name: string): boolean =>
   variables.get(name)?.ephemeral === true;
 
-export interface SavedInputs {
+export interface SavedPlanVariables {
   /** The inputs that a saved plan may store. */
   readonly variables: readonly VariableInput[];
   /** The names of the ephemeral variables that were set when the plan was created. */
@@ -22,7 +22,7 @@ export interface SavedInputs {
 export const getInputsToSave = (
   inputs: readonly VariableInput[],
   declared: VariableDeclarations,
-): SavedInputs => ({
+): SavedPlanVariables => ({
   variables: inputs.filter(({ name }) => !isEphemeral(declared, name)),
   ephemeral: [...new Set(inputs.map(({ name }) => name))].filter((name) => isEphemeral(declared, name)),
 });
@@ -34,7 +34,7 @@ export const getInputsToSave = (
  * @param current all current inputs, of which only the ephemeral ones are used
  */
 export function mergeEphemeralInputs(
-  { variables, ephemeral }: SavedInputs,
+  { variables, ephemeral }: SavedPlanVariables,
   current: readonly VariableInput[],
   declared: VariableDeclarations,
 ): { readonly inputs: readonly VariableInput[]; readonly problems: readonly Diagnostic[] } {
@@ -52,7 +52,10 @@ export function mergeEphemeralInputs(
 }
 
 /** Returns the inputs for displaying a saved plan, with unknown values for its ephemeral variables. */
-export const getInputsForDisplay = ({ variables, ephemeral }: SavedInputs): readonly VariableInput[] => [
+export const getInputsForDisplay = ({
+  variables,
+  ephemeral,
+}: SavedPlanVariables): readonly VariableInput[] => [
   ...variables,
   ...ephemeral.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" })),
 ];

@@ -2,8 +2,8 @@
 
 import { createHash } from "node:crypto";
 import type {
-  DataRequest,
-  DataResponse,
+  DataSourceReadRequest,
+  DataSourceReadResponse,
   PlanRequest,
   PlanResponse,
   Provider,
@@ -32,7 +32,11 @@ export interface RecordedResponse {
 
 type ProviderCall =
   | { readonly call: "read"; readonly request: ReadRequest; readonly answer: ReadResponse }
-  | { readonly call: "data"; readonly request: DataRequest; readonly answer: DataResponse }
+  | {
+      readonly call: "data";
+      readonly request: DataSourceReadRequest;
+      readonly answer: DataSourceReadResponse;
+    }
   | { readonly call: "plan"; readonly request: PlanRequest; readonly answer: PlanResponse }
   | { readonly call: "import"; readonly request: ImportRequest; readonly answer: ImportResponse };
 
@@ -175,8 +179,8 @@ const planKey = (
     unsettled ? "unsettled" : null,
   ]);
 
-const dataKey = ({ type, config }: DataRequest): string => digest([type, serializeValue(config)]);
-const serializeDataResponse = ({ state, diagnostics }: DataResponse) => ({
+const dataKey = ({ type, config }: DataSourceReadRequest): string => digest([type, serializeValue(config)]);
+const serializeDataResponse = ({ state, diagnostics }: DataSourceReadResponse) => ({
   state: serializeValue(state),
   diagnostics,
 });

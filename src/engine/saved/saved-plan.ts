@@ -15,15 +15,15 @@ import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-e
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { Plan } from "../plan.ts";
-import type { SelectionNames } from "../select/names.ts";
+import type { RunFilterOptions } from "../select/names.ts";
 import type { StateIdentity } from "../state/store.ts";
-import type { SavedInputs } from "./ephemeral-inputs.ts";
+import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./recording.ts";
 
 const formatVersion = 4;
 
 /** The options with which a saved plan was created. */
-export interface PlannedOptions extends SelectionNames, SavedInputs {
+export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];
@@ -33,7 +33,7 @@ export interface SavedPlan {
   /** The identity of the state from which the plan was created. */
   readonly state: StateIdentity;
   readonly configuration: string;
-  readonly options: PlannedOptions;
+  readonly options: SavedPlanOptions;
   /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
   readonly planTime: Date;
   readonly answers: readonly RecordedResponse[];

@@ -1,6 +1,6 @@
 /** Tests `moved` and `removed` blocks, which change the address of an instance or drop it from the state. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Address, Configuration } from "../../compiler/model.ts";
+import type { Configuration, ResourceOrModuleAddress } from "../../compiler/model.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
@@ -13,7 +13,7 @@ afterEach(() => engine.remove());
 const file = (name: string, more = "") =>
   `resource "test_file" "${name}" {\n${more}\npath = "/x"\ncontent = "x"\n}\n`;
 
-function address(text: string): Address {
+function address(text: string): ResourceOrModuleAddress {
   const [, name, key] = /^(\w+)(?:\[(.*)\])?$/.exec(text)!;
   return { modules: [], resource: { type: "test_file", name: name!, key: key && JSON.parse(key) } };
 }

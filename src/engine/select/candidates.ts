@@ -10,7 +10,7 @@ import {
   withoutModuleKeys,
 } from "../../values/address.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
-import { circuitNames, getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
+import { circuitNames, getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
 import { parseStepPath, type StepPath } from "./step-pattern.ts";
 
 /**
@@ -24,7 +24,7 @@ export interface StoredResources {
   >;
 }
 
-export interface Candidate extends Pick<InstanceSubject, "address" | "circuit" | "role"> {
+export interface SelectableResource extends Pick<InstanceIdentity, "address" | "circuit" | "role"> {
   /** The configured resource, or undefined if the resource exists only in the state. */
   readonly configured: LoadedResource | undefined;
   /** The resource address with and without module keys, and the addresses of all enclosing modules. */
@@ -35,7 +35,7 @@ export interface Candidate extends Pick<InstanceSubject, "address" | "circuit" |
   readonly tags: readonly string[];
 }
 
-export function createCandidate(address: string, loaded: LoadedConfiguration): Candidate {
+export function createCandidate(address: string, loaded: LoadedConfiguration): SelectableResource {
   const configured = loaded.resources.get(address);
   const { circuit, member, role } = getInstanceSubject(configured?.resource, address, undefined);
   const circuits = circuit === undefined ? [] : circuitNames(circuit);
@@ -66,4 +66,5 @@ function listSelectableAddresses(resource: string): readonly string[] {
 }
 
 /** Checks whether a resource is the generated one that gathers `host.facts`. */
-export const isFacts = ({ configured }: Candidate): boolean => configured?.resource.origin?.kind === "facts";
+export const isFacts = ({ configured }: SelectableResource): boolean =>
+  configured?.resource.origin?.kind === "facts";

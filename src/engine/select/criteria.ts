@@ -3,31 +3,32 @@
  * (for following dependencies) or a single instance.
  */
 import { parseAddress, withKey } from "../../values/address.ts";
-import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
-import type { Candidate } from "./candidates.ts";
-import type { HostScope } from "./reachability.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
+import type { SelectableResource } from "./candidates.ts";
+import type { AllOrNamedHosts } from "./reachability.ts";
 import { createStepMatcher } from "./step-pattern.ts";
 
-export interface Criterion {
+export interface SelectionFilter {
   /** Returns the hosts on which instances of a resource can match. */
-  hosts(candidate: Candidate): HostScope;
-  matches(candidate: Candidate, subject: InstanceSubject): boolean;
+  hosts(candidate: SelectableResource): AllOrNamedHosts;
+  matches(candidate: SelectableResource, subject: InstanceIdentity): boolean;
 }
 
-const resourceCriterion = (test: (candidate: Candidate) => boolean): Criterion => ({
+const resourceCriterion = (test: (candidate: SelectableResource) => boolean): SelectionFilter => ({
   hosts: (candidate) => (test(candidate) ? "all" : []),
   matches: test,
 });
 
-export const byCircuit = (names: readonly string[]): Criterion =>
+export const byCircuit = (names: readonly string[]): SelectionFilter =>
   resourceCriterion(({ circuits }) => circuits.some((name) => names.includes(name)));
 
-export const byTag = (names: readonly string[]): Criterion =>
+export const byTag = (names: readonly string[]): SelectionFilter =>
   resourceCriterion(({ tags }) => tags.some((name) => names.includes(name)));
 
-export function byAddress(names: readonly string[]): Criterion {
+export function byAddress(names: readonly string[]): SelectionFilter {
   const named = new Set(names);
-  const isWhole = ({ addresses }: Candidate): boolean => addresses.some((address) => named.has(address));
+  const isWhole = ({ addresses }: SelectableResource): boolean =>
+    addresses.some((address) => named.has(address));
   return {
     hosts(candidate) {
       const { address, configured } = candidate;
@@ -40,7 +41,7 @@ export function byAddress(names: readonly string[]): Criterion {
   };
 }
 
-export function byStep(patterns: readonly string[]): Criterion {
+export function byStep(patterns: readonly string[]): SelectionFilter {
   const matchers = patterns.map(createStepMatcher);
   return {
     hosts: ({ path }) => (matchers.some((fits) => fits(path, true)) ? "all" : []),
@@ -52,7 +53,7 @@ export function byStep(patterns: readonly string[]): Criterion {
 }
 
 /** Combines filters with a logical AND. At most one of them may be limited to specific hosts. */
-export const allOf = (criteria: readonly Criterion[]): Criterion => ({
+export const allOf = (criteria: readonly SelectionFilter[]): SelectionFilter => ({
   hosts(candidate) {
     const narrower = criteria.map((one) => one.hosts(candidate)).filter((hosts) => hosts !== "all");
     return narrower.find((hosts) => hosts.length === 0) ?? narrower[0] ?? "all";
@@ -61,7 +62,7 @@ export const allOf = (criteria: readonly Criterion[]): Criterion => ({
 });
 
 /** Checks whether all instances of a resource match a criterion, regardless of their keys. */
-export const matchesAllInstances = (criterion: Criterion, candidate: Candidate): boolean =>
+export const matchesAllInstances = (criterion: SelectionFilter, candidate: SelectableResource): boolean =>
   criterion.matches(
     candidate,
     getInstanceSubject(candidate.configured?.resource, candidate.address, undefined),

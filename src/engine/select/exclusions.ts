@@ -4,28 +4,28 @@
  */
 import { matchesHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
-import { type Candidate, isFacts } from "./candidates.ts";
-import { byAddress, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
-import type { SelectionNames } from "./names.ts";
-import { ReachableSet, type Relation, type Relations } from "./reachability.ts";
+import { isFacts, type SelectableResource } from "./candidates.ts";
+import { byAddress, byStep, byTag, matchesAllInstances, type SelectionFilter } from "./criteria.ts";
+import type { RunFilterOptions } from "./names.ts";
+import { ReachableResources, type RelatedResourcesLookup, type ResourceRelations } from "./reachability.ts";
 
 /** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
 export interface SelectionContext {
-  readonly names: Required<SelectionNames>;
-  readonly candidates: readonly Candidate[];
-  readonly relations: Relations;
+  readonly names: Required<RunFilterOptions>;
+  readonly candidates: readonly SelectableResource[];
+  readonly relations: ResourceRelations;
   readonly inventory: Inventory;
   readonly destroys: boolean;
 }
 
-interface Exclusions {
+interface ExcludedInstances {
   /** The resources whose instances are all excluded. */
-  readonly resources: ReadonlySet<Candidate>;
+  readonly resources: ReadonlySet<SelectableResource>;
   /** Checks whether an instance of any other resource is excluded. */
-  readonly matches: Criterion["matches"];
+  readonly matches: SelectionFilter["matches"];
 }
 
-export function computeExclusions(context: SelectionContext): Exclusions {
+export function computeExclusions(context: SelectionContext): ExcludedInstances {
   const [steps, hosts] = [computeStepExclusions(context), computeHostExclusions(context)];
   const skipped = byTag(context.names.skipTags);
   const tagged = context.candidates.filter((candidate) => matchesAllInstances(skipped, candidate));
@@ -39,18 +39,18 @@ export function computeExclusions(context: SelectionContext): Exclusions {
  * Returns the direction in which `-exclude` propagates. It normally also excludes a resource's dependents. In a destroy
  * run it excludes the dependencies instead, because the remaining resource still needs them.
  */
-const getExclusionRelation = ({ destroys, relations }: SelectionContext): Relation =>
+const getExclusionRelation = ({ destroys, relations }: SelectionContext): RelatedResourcesLookup =>
   destroys ? relations.used : relations.users;
 
 /** Returns the steps and addresses that `-exclude` matches, and the resources to which the exclusion propagates. */
-function computeStepExclusions(context: SelectionContext): Exclusions {
+function computeStepExclusions(context: SelectionContext): ExcludedInstances {
   const { names, candidates } = context;
   const criteria = [byAddress(names.exclude), byStep(names.exclude)];
-  const spread = new ReachableSet(
+  const spread = new ReachableResources(
     criteria.flatMap((one) => candidates.map((candidate) => [candidate, one.hosts(candidate)] as const)),
     getExclusionRelation(context),
   );
-  const isFullyExcluded = (candidate: Candidate): boolean =>
+  const isFullyExcluded = (candidate: SelectableResource): boolean =>
     spread.has(candidate, undefined) || criteria.some((one) => matchesAllInstances(one, candidate));
   return {
     resources: new Set(candidates.filter(isFullyExcluded)),
@@ -63,7 +63,7 @@ function computeStepExclusions(context: SelectionContext): Exclusions {
  * Determines which instances to exclude when a host is excluded or skipped. Circuits that target the host still run on
  * their other hosts. Any other resource that depends on that host is excluded entirely.
  */
-function computeHostExclusions(context: SelectionContext): Exclusions {
+function computeHostExclusions(context: SelectionContext): ExcludedInstances {
   const { names, candidates, inventory } = context;
   const skipped = new Set(names.skipped);
   const isExcluded = (host: string): boolean =>
@@ -76,7 +76,7 @@ function computeHostExclusions(context: SelectionContext): Exclusions {
       hosts.some((host) => inventory.has(from.circuit, host) && !inventory.has(to.circuit, host)),
     ),
   );
-  const spread = new ReachableSet(
+  const spread = new ReachableResources(
     elsewhere.map((candidate) => [candidate, "all"]),
     relation,
   );
@@ -91,11 +91,12 @@ function computeHostExclusions(context: SelectionContext): Exclusions {
  * the facts.
  */
 function addUnusedResources(
-  omitted: readonly Candidate[],
+  omitted: readonly SelectableResource[],
   { names, candidates, relations }: SelectionContext,
-): ReadonlySet<Candidate> {
+): ReadonlySet<SelectableResource> {
   const all = new Set(omitted);
-  const areExcluded = (some: readonly Candidate[]): boolean => some.every((candidate) => all.has(candidate));
+  const areExcluded = (some: readonly SelectableResource[]): boolean =>
+    some.every((candidate) => all.has(candidate));
   for (const handler of candidates) {
     const notifiers = relations.notifiers(handler);
     if (notifiers.length > 0 && areExcluded(notifiers)) all.add(handler);

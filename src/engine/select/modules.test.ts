@@ -1,7 +1,7 @@
 /** Tests the selection of steps in circuit modules. */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import type { SelectionNames } from "./names.ts";
+import type { RunFilterOptions } from "./names.ts";
 
 const call = (name: string, more: string, from = "."): string =>
   `module "${name}" {\nsource = "${from}/${name}"\nv = var.v\n${more}\n}\n`;
@@ -27,7 +27,7 @@ function createProject() {
   return project;
 }
 
-test.each<[SelectionNames, string]>([
+test.each<[RunFilterOptions, string]>([
   [{ step: ["web/nginx/config"] }, "config unit0 unit1"],
   [{ step: ["nginx"] }, "package config blog shop unit0 unit1"],
   [{ step: ['web / nginx / site["shop"] / root'] }, "shop unit1"],

@@ -5,7 +5,7 @@ import { stripPatternPrefix } from "../evaluate/hosts/host-pattern.ts";
  * The options that filter a run, such as `-target` and `-limit`. Different options are combined with AND, and the
  * entries of one option with OR. An empty or absent option matches everything.
  */
-export interface SelectionNames {
+export interface RunFilterOptions {
   /** The addresses of modules, resources or instances to select. As in OpenTofu, their dependencies are included. */
   readonly target?: readonly string[];
   /** The names of circuits to select, together with their dependencies. */
@@ -39,7 +39,7 @@ export interface SelectionNames {
 }
 
 /** Extracts the selection options from a larger options object, and fills in their defaults. */
-export const normalizeSelection = (options: SelectionNames): Required<SelectionNames> => ({
+export const normalizeSelection = (options: RunFilterOptions): Required<RunFilterOptions> => ({
   target: options.target ?? [],
   circuit: options.circuit ?? [],
   step: options.step ?? [],
@@ -52,17 +52,17 @@ export const normalizeSelection = (options: SelectionNames): Required<SelectionN
 });
 
 /** Checks whether any selection option restricts the run. */
-export const isSelective = (names: SelectionNames): boolean =>
+export const isSelective = (names: RunFilterOptions): boolean =>
   Object.values(normalizeSelection(names)).some((list) => Array.isArray(list) && list.length > 0);
 
 /**
  * Checks whether `step` or `tags` is set. These options select individual steps without the steps that precede them.
  */
-export const selectsIndividualSteps = ({ step = [], tags = [] }: SelectionNames): boolean =>
+export const selectsIndividualSteps = ({ step = [], tags = [] }: RunFilterOptions): boolean =>
   step.length + tags.length > 0;
 
 /** Checks whether the options can skip a step but still run a later step on the same host, as `-tags` can. */
-export const mayLeaveGaps = (names: SelectionNames): boolean =>
+export const mayLeaveGaps = (names: RunFilterOptions): boolean =>
   selectsIndividualSteps(names) || (names.skipTags?.length ?? 0) + (names.exclude?.length ?? 0) > 0;
 
 /** Splits comma-separated option values into a flat list of patterns. */

@@ -1,22 +1,22 @@
 /** @module Defines the relations between resources, and computes the resources that are reachable through them. */
 import { createDependencyResolver } from "../state/stored-dependencies.ts";
-import type { Candidate, StoredResources } from "./candidates.ts";
+import type { SelectableResource, StoredResources } from "./candidates.ts";
 
-export type HostScope = "all" | readonly string[];
+export type AllOrNamedHosts = "all" | readonly string[];
 
 /** A function that returns the resources that are related to a given resource. */
-export type Relation = (from: Candidate) => readonly Candidate[];
+export type RelatedResourcesLookup = (from: SelectableResource) => readonly SelectableResource[];
 
-export interface Relations {
+export interface ResourceRelations {
   /** Returns all resources that precede a resource, according to the configuration or the state. */
-  readonly earlier: Relation;
-  readonly later: Relation;
+  readonly earlier: RelatedResourcesLookup;
+  readonly later: RelatedResourcesLookup;
   /** Returns the resources whose values a resource refers to. */
-  readonly used: Relation;
-  readonly users: Relation;
+  readonly used: RelatedResourcesLookup;
+  readonly users: RelatedResourcesLookup;
   /** Returns the steps that notify a handler. */
-  readonly notifiers: Relation;
-  readonly notified: Relation;
+  readonly notifiers: RelatedResourcesLookup;
+  readonly notified: RelatedResourcesLookup;
 }
 
 /**
@@ -25,13 +25,13 @@ export interface Relations {
  * @param candidates the resources, keyed by address
  */
 export function buildRelations(
-  candidates: ReadonlyMap<string, Candidate>,
+  candidates: ReadonlyMap<string, SelectableResource>,
   state: StoredResources,
-): Relations {
+): ResourceRelations {
   const resolveDependency = createDependencyResolver(new Set(candidates.keys()));
   const all = (addresses: Iterable<string> = []) =>
     [...addresses].flatMap((one) => candidates.get(one) ?? []);
-  const earlier: Relation = ({ address, configured }) => {
+  const earlier: RelatedResourcesLookup = ({ address, configured }) => {
     const instances = [...(state.resources.get(address)?.instances.values() ?? [])];
     const stored = [...new Set(instances.flatMap(({ dependencies }) => dependencies))];
     return all(
@@ -41,13 +41,13 @@ export function buildRelations(
       ]),
     );
   };
-  const used: Relation = ({ configured }) => all(configured?.uses);
-  const notifiers: Relation = ({ configured }) => all(configured?.notifiers);
+  const used: RelatedResourcesLookup = ({ configured }) => all(configured?.uses);
+  const notifiers: RelatedResourcesLookup = ({ configured }) => all(configured?.notifiers);
   const notified = invertRelation(notifiers, candidates);
   const later = invertRelation(earlier, candidates);
   // A deleted step's `notify` list is no longer in the configuration, so include all handlers of its circuit. A handler
   // still runs only if the step used to notify it.
-  const handlersAfter: Relation = ({ circuit, role }) =>
+  const handlersAfter: RelatedResourcesLookup = ({ circuit, role }) =>
     [...candidates.values()].filter(
       (one) =>
         role === "step" && one.role === "handler" && one.circuit === circuit && one.configured !== undefined,
@@ -63,8 +63,11 @@ export function buildRelations(
 }
 
 /** Returns the inverse of a relation, which is computed on first use. */
-function invertRelation(relation: Relation, candidates: ReadonlyMap<string, Candidate>): Relation {
-  let sources: Map<Candidate, Candidate[]> | undefined;
+function invertRelation(
+  relation: RelatedResourcesLookup,
+  candidates: ReadonlyMap<string, SelectableResource>,
+): RelatedResourcesLookup {
+  let sources: Map<SelectableResource, SelectableResource[]> | undefined;
   return (to) => {
     if (sources === undefined) {
       sources = new Map([...candidates.values()].map((candidate) => [candidate, []]));
@@ -75,15 +78,18 @@ function invertRelation(relation: Relation, candidates: ReadonlyMap<string, Cand
 }
 
 /** A set of reachable resources, each on specific hosts or on all hosts. */
-export class ReachableSet {
-  readonly #hosts = new Map<Candidate, "all" | Set<string>>();
+export class ReachableResources {
+  readonly #hosts = new Map<SelectableResource, "all" | Set<string>>();
 
   /**
    * Traverses the dependency graph from the `seeds`, which are not themselves included unless an edge leads to them.
    * Within a circuit, a dependency applies only to the same hosts. A dependency on another circuit applies to all of
    * its hosts.
    */
-  constructor(seeds: Iterable<readonly [Candidate, HostScope]>, relation: Relation) {
+  constructor(
+    seeds: Iterable<readonly [SelectableResource, AllOrNamedHosts]>,
+    relation: RelatedResourcesLookup,
+  ) {
     const pending = [...seeds];
     for (const [from, hosts] of pending) {
       if (hosts !== "all" && hosts.length === 0) continue;
@@ -93,13 +99,13 @@ export class ReachableSet {
   }
 
   /** Checks whether a resource is reachable on a host, or on all hosts if `host` is undefined. */
-  has(candidate: Candidate, host: string | undefined): boolean {
+  has(candidate: SelectableResource, host: string | undefined): boolean {
     const hosts = this.#hosts.get(candidate);
     return hosts === "all" || (host !== undefined && hosts?.has(host) === true);
   }
 
   /** Adds hosts to a resource, and returns the hosts that were not already present. */
-  #add(candidate: Candidate, hosts: HostScope): HostScope {
+  #add(candidate: SelectableResource, hosts: AllOrNamedHosts): AllOrNamedHosts {
     const known = this.#hosts.get(candidate) ?? new Set<string>();
     if (known === "all") return [];
     const added = hosts === "all" ? hosts : hosts.filter((host) => !known.has(host));
@@ -108,9 +114,9 @@ export class ReachableSet {
   }
 }
 
-const staysOnHost = (a: Candidate, b: Candidate): boolean =>
+const staysOnHost = (a: SelectableResource, b: SelectableResource): boolean =>
   a.circuit === b.circuit && !usesRunOnce(a, b) && !usesRunOnce(b, a);
 
 /** Checks whether a resource refers to a `run_once` step, whose single instance provides its values to all hosts. */
-const usesRunOnce = (user: Candidate, { address, configured }: Candidate): boolean =>
+const usesRunOnce = (user: SelectableResource, { address, configured }: SelectableResource): boolean =>
   configured?.resource.origin?.runOnce === true && user.configured?.uses.includes(address) === true;

@@ -18,7 +18,7 @@ import { expandResource, listInstanceKeys } from "../evaluate/resources/expansio
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import { circuitNames, getInstanceSubject } from "../evaluate/resources/subject.ts";
 import type { Plan } from "../plan.ts";
-import { mayLeaveGaps, type SelectionNames } from "./names.ts";
+import { mayLeaveGaps, type RunFilterOptions } from "./names.ts";
 
 /**
  * Returns warnings for the `run_once` steps that will not run, in circuits with planned changes. This works for any
@@ -27,7 +27,7 @@ import { mayLeaveGaps, type SelectionNames } from "./names.ts";
 export function runOnceWarnings(
   { mode, changes }: Plan,
   loaded: LoadedConfiguration,
-  names: SelectionNames,
+  names: RunFilterOptions,
 ): readonly Diagnostic[] {
   const runOnceSteps = [...loaded.resources.values()].filter(
     ({ resource: { origin } }) =>

@@ -1,5 +1,5 @@
 /**
- * @module Determines which instances a run includes, based on its {@link SelectionNames}. Unselected instances are
+ * @module Determines which instances a run includes, based on its {@link RunFilterOptions}. Unselected instances are
  * neither read nor planned, and their state is unchanged.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -9,19 +9,19 @@ import type { LoadedConfiguration } from "../evaluate/load.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
-import { type Coverage, narrowPlan, type Plan } from "../plan.ts";
-import { type Candidate, createCandidate, isFacts, type StoredResources } from "./candidates.ts";
-import { allOf, byAddress, byCircuit, byStep, byTag, type Criterion } from "./criteria.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
+import { narrowPlan, type Plan, type SelectionCoverage } from "../plan.ts";
+import { createCandidate, isFacts, type SelectableResource, type StoredResources } from "./candidates.ts";
+import { allOf, byAddress, byCircuit, byStep, byTag, type SelectionFilter } from "./criteria.ts";
 import { computeExclusions, type SelectionContext } from "./exclusions.ts";
-import { isSelective, normalizeSelection, type SelectionNames, selectsIndividualSteps } from "./names.ts";
-import { buildRelations, ReachableSet, type Relation } from "./reachability.ts";
-import { checkSelectionNames, type TestedInstance } from "./unknown-names.ts";
+import { isSelective, normalizeSelection, type RunFilterOptions, selectsIndividualSteps } from "./names.ts";
+import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
+import { checkSelectionNames, type SelectableInstance } from "./unknown-names.ts";
 
-export interface Selection {
+export interface InstanceSelection {
   /** Whether the selection can exclude any instance. */
   readonly isPartial: boolean;
-  includes(resource: string, subject: InstanceSubject): boolean;
+  includes(resource: string, subject: InstanceIdentity): boolean;
   /**
    * Returns errors for values of options such as `-target` that matched nothing. Call it after passing all instances to
    * {@link includes}.
@@ -31,12 +31,12 @@ export interface Selection {
    * Counts the selected steps and hosts among the instances tested so far. Returns undefined if the selection is not
    * partial.
    */
-  coverage(): Coverage | undefined;
+  coverage(): SelectionCoverage | undefined;
   /** Marks a plan as partial: records how many steps and hosts it covers, and moves excluded instances to `leftOut`. */
   narrow(plan: Plan): Plan;
 }
 
-const fullSelection: Selection = {
+const fullSelection: InstanceSelection = {
   isPartial: false,
   includes: () => true,
   unknownNames: () => [],
@@ -50,12 +50,12 @@ const fullSelection: Selection = {
  * @param known the hosts and their groups, if the caller has more information than the configuration alone provides
  */
 export function createSelection(
-  options: SelectionNames,
+  options: RunFilterOptions,
   loaded: LoadedConfiguration,
   state: StoredResources,
   mode: Plan["mode"],
   known?: Inventory,
-): Selection {
+): InstanceSelection {
   if (!isSelective(options)) return fullSelection;
   const names = normalizeSelection(options);
   const addresses = new Set([...loaded.resources.keys(), ...state.resources.keys()]);
@@ -70,7 +70,7 @@ export function createSelection(
     inventory,
     destroys: mode === "destroy",
   });
-  const seen = new Map<string, TestedInstance>();
+  const seen = new Map<string, SelectableInstance>();
   const coverage = () => ({
     ...computeCoverage([...seen.values()]),
     ...(names.skipped.length > 0 && { skipped: names.skipped }),
@@ -97,7 +97,7 @@ export function createSelection(
  * Registers all configured instances as valid values for options such as `-target`. Otherwise commands that do not plan
  * would reject instances that are not in the state yet.
  */
-export function registerConfiguredInstances(selection: Selection, loaded: LoadedConfiguration): void {
+export function registerConfiguredInstances(selection: InstanceSelection, loaded: LoadedConfiguration): void {
   if (!selection.isPartial) return;
   const scopes = createScopeFactory(
     { ...loaded.evalContext, fixed: new Map() },
@@ -115,7 +115,7 @@ export function registerConfiguredInstances(selection: Selection, loaded: Loaded
  * Returns a predicate that checks whether an instance is selected. An explicit exclusion wins over inclusion as a
  * dependency.
  */
-function createSelectionPredicate(context: SelectionContext): Criterion["matches"] {
+function createSelectionPredicate(context: SelectionContext): SelectionFilter["matches"] {
   const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
   const criteria = [
@@ -127,10 +127,10 @@ function createSelectionPredicate(context: SelectionContext): Criterion["matches
   ];
   const named = allOf(criteria);
   const omitted = computeExclusions(context);
-  const isAllowed = (candidate: Candidate): boolean => !omitted.resources.has(candidate);
+  const isAllowed = (candidate: SelectableResource): boolean => !omitted.resources.has(candidate);
   const seeds = criteria.length === 0 ? [] : candidates.filter(isAllowed);
   const relations = getInclusionRelations(context);
-  const dependencies = new ReachableSet(
+  const dependencies = new ReachableResources(
     seeds.map((candidate) => [candidate, named.hosts(candidate)]),
     (from) => relations.flatMap((relation) => relation(from)).filter(isAllowed),
   );
@@ -149,16 +149,21 @@ function createSelectionPredicate(context: SelectionContext): Criterion["matches
  * Returns the graph edges to follow from a targeted resource to find others that must be included, such as its
  * dependencies.
  */
-function getInclusionRelations({ names, relations, destroys }: SelectionContext): readonly Relation[] {
+function getInclusionRelations({
+  names,
+  relations,
+  destroys,
+}: SelectionContext): readonly RelatedResourcesLookup[] {
   const order = destroys ? relations.later : relations.earlier;
   if (!selectsIndividualSteps(names)) return [order];
   const needed = destroys ? [relations.users] : [relations.used, relations.notified];
   return names.withEarlier ? [...needed, order] : needed;
 }
 
-function computeCoverage(seen: readonly TestedInstance[]): Coverage {
-  const share = (nameOf: (instance: TestedInstance) => string | undefined) => {
-    const count = (some: readonly TestedInstance[]) => new Set(some.flatMap((one) => nameOf(one) ?? [])).size;
+function computeCoverage(seen: readonly SelectableInstance[]): SelectionCoverage {
+  const share = (nameOf: (instance: SelectableInstance) => string | undefined) => {
+    const count = (some: readonly SelectableInstance[]) =>
+      new Set(some.flatMap((one) => nameOf(one) ?? [])).size;
     return { chosen: count(seen.filter(({ chosen }) => chosen)), all: count(seen) };
   };
   return {

@@ -1,7 +1,7 @@
 /** Tests selection by step, tag and group, from the circuit source to the reads and changes on in-memory hosts. */
 import { describe, expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import type { SelectionNames } from "./names.ts";
+import type { RunFilterOptions } from "./names.ts";
 
 const notify = "notify = [handler.reload]";
 const hosts = `hosts = {
@@ -39,7 +39,7 @@ async function createAppliedProject(text = defaultCircuit) {
   return project;
 }
 
-test.each<[SelectionNames, string]>([
+test.each<[RunFilterOptions, string]>([
   [{ step: ["motd"] }, "motd"],
   [{ step: ["config"] }, "key config unit0"],
   [{ step: ["web / m*", "base"] }, "base motd"],
@@ -60,7 +60,7 @@ test.each<[SelectionNames, string]>([
   expect(read).toEqual(new Set(expected.split(" ").filter((name) => name !== "" && name !== "unit0")));
 });
 
-test.each<[SelectionNames, string]>([
+test.each<[RunFilterOptions, string]>([
   [{ limit: ["front"] }, "h1 h2"],
   [{ limit: ["!canary", "fr*"] }, "h2"],
   [{ limit: ["all", "!front"] }, "h3"],
@@ -72,7 +72,7 @@ test.each<[SelectionNames, string]>([
   expect([problems, [...new Set(hosts)].sort().join(" ")]).toEqual([[], expected]);
 });
 
-test.each<[SelectionNames, string]>([
+test.each<[RunFilterOptions, string]>([
   [{ tags: ["ap"] }, "Unknown tag ap: Did you mean app?"],
   [{ skipTags: ["secrets"] }, "Unknown tag secrets: Did you mean secret?"],
   [{ step: ["web/confg"] }, "Did you mean web/config?"],
@@ -115,7 +115,7 @@ test("selects steps tagged always with any tag, unless that tag is skipped or th
 });
 
 test("destroys the dependents of a selected step, and keeps the dependencies of an excluded step", async () => {
-  const destroyed = async (names: SelectionNames) =>
+  const destroyed = async (names: RunFilterOptions) =>
     (await (await createAppliedProject()).apply("one", { ...names, mode: "destroy" })).on("h1");
   expect(await destroyed({ step: ["key"] })).toBe("config key");
   expect(await destroyed({ exclude: ["config", "site"] })).toBe("motd base");

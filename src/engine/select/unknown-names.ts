@@ -11,25 +11,32 @@ import {
   unknownGroupsError,
   unknownNameError,
 } from "../evaluate/hosts/unknown-host.ts";
-import type { InstanceSubject } from "../evaluate/resources/subject.ts";
-import type { Candidate } from "./candidates.ts";
-import { byAddress, byCircuit, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
-import type { SelectionNames } from "./names.ts";
+import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
+import type { SelectableResource } from "./candidates.ts";
+import {
+  byAddress,
+  byCircuit,
+  byStep,
+  byTag,
+  matchesAllInstances,
+  type SelectionFilter,
+} from "./criteria.ts";
+import type { RunFilterOptions } from "./names.ts";
 import { formatStepPath } from "./step-pattern.ts";
 
-export interface TestedInstance {
-  readonly candidate: Candidate;
-  readonly subject: InstanceSubject;
+export interface SelectableInstance {
+  readonly candidate: SelectableResource;
+  readonly subject: InstanceIdentity;
   readonly chosen: boolean;
 }
 
 export function checkSelectionNames(
-  { target, circuit, step, tags, skipTags, exclude, limit }: Required<SelectionNames>,
-  candidates: readonly Candidate[],
-  seen: readonly TestedInstance[],
+  { target, circuit, step, tags, skipTags, exclude, limit }: Required<RunFilterOptions>,
+  candidates: readonly SelectableResource[],
+  seen: readonly SelectableInstance[],
   inventory: Inventory,
 ): readonly Diagnostic[] {
-  const matchesNothing = (by: (names: readonly string[]) => Criterion) => (name: string) => {
+  const matchesNothing = (by: (names: readonly string[]) => SelectionFilter) => (name: string) => {
     const criterion = by([name]);
     return (
       !candidates.some((candidate) => matchesAllInstances(criterion, candidate)) &&
@@ -75,7 +82,7 @@ export function checkSelectionNames(
 }
 
 /** Returns the step paths to suggest for a pattern, shortened to the pattern's number of segments. */
-function listStepSuggestions(pattern: string, candidates: readonly Candidate[]): readonly string[] {
+function listStepSuggestions(pattern: string, candidates: readonly SelectableResource[]): readonly string[] {
   const parts = pattern.split("/").length;
   return candidates.flatMap(({ path }) =>
     path.slice(1).map((_, i) => formatStepPath(path.slice(0, i + 2).slice(-parts))),

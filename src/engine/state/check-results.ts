@@ -29,10 +29,10 @@ export interface CheckResult {
  * A `check` block, or a variable, output or resource with conditions. It refers to the declaration, not to an
  * individual instance.
  */
-export type Checkable = Pick<CheckResult, "kind" | "address">;
+export type CheckableObject = Pick<CheckResult, "kind" | "address">;
 
 /** The aggregate check result of one `check` block, variable, output or resource across all of its instances. */
-export interface ConfiguredCheck extends Checkable, Pick<CheckResult, "status"> {
+export interface AggregateCheckResult extends CheckableObject, Pick<CheckResult, "status"> {
   /**
    * The result for each instance. Empty if the object has no instances, or if it was not evaluated and its status is
    * `unknown`.
@@ -48,9 +48,9 @@ export interface ConfiguredCheck extends Checkable, Pick<CheckResult, "status"> 
  */
 export function groupCheckResults(
   results: readonly CheckResult[],
-  others: readonly Checkable[] = [],
+  others: readonly CheckableObject[] = [],
   status: CheckResult["status"] = "unknown",
-): readonly ConfiguredCheck[] {
+): readonly AggregateCheckResult[] {
   const grouped = groupBy(results, configurationAddress);
   const rest = new Map(others.map((one) => [configurationAddress(one), one.kind]));
   return [...new Set([...grouped.keys(), ...rest.keys()])].sort(compareText).map((address) => {
@@ -62,7 +62,7 @@ export function groupCheckResults(
 }
 
 /** Serialises check results as JSON for the state. An empty list becomes `null`. */
-export function serializeCheckResults(checks: readonly ConfiguredCheck[]): string {
+export function serializeCheckResults(checks: readonly AggregateCheckResult[]): string {
   if (checks.length === 0) return "null";
   return JSON.stringify(
     checks.map(({ kind, address, status, instances }) => ({
@@ -81,13 +81,13 @@ const toStoredCheckObject = ({ address, status, messages }: CheckResult): object
 });
 
 /** Returns the address of a checked object without module keys and resource instance keys. */
-function configurationAddress({ kind, address }: Checkable): string {
+function configurationAddress({ kind, address }: CheckableObject): string {
   const parsed = kind === "resource" ? parseAddress(address) : undefined;
   return withoutModuleKeys(parsed === undefined ? address : formatAddress({ ...parsed, key: undefined }));
 }
 
 /** Parses the `check_results` JSON of a state from any engine. Unknown object kinds are skipped. */
-export function readCheckResults(text: string): readonly ConfiguredCheck[] {
+export function readCheckResults(text: string): readonly AggregateCheckResult[] {
   const stored = parseJson(text);
   const checks = asArray(stored).filter((item) => isJsonObject(item));
   return checks.flatMap(({ object_kind, config_addr, status, objects }) => {

@@ -8,7 +8,7 @@ import { diagnosticFromBackendError, type StateBackend, type StateLocation } fro
 import type { StateStore } from "./store.ts";
 import { serializeState } from "./write-state.ts";
 
-export interface EditOptions {
+export interface StateEditOptions {
   readonly path: StateLocation;
   /** The operation name that is recorded in the lock, such as `state rm`. */
   readonly operation: string;
@@ -21,7 +21,7 @@ export interface EditOptions {
  * even if `edit` returns an error, so it must validate its input before it changes anything.
  */
 export function editState(
-  options: EditOptions,
+  options: StateEditOptions,
   edit: (store: StateStore) => readonly Diagnostic[] | Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
   return withStateLock(options, async (backend) => {
@@ -38,7 +38,7 @@ export function editState(
  * @param force whether to overwrite a state that has a different lineage or a higher serial
  */
 export function pushState(
-  options: EditOptions,
+  options: StateEditOptions,
   text: string,
   force: boolean,
 ): Promise<readonly Diagnostic[]> {
@@ -73,7 +73,7 @@ function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | un
 }
 
 async function withStateLock(
-  { path, operation, lockTimeout }: EditOptions,
+  { path, operation, lockTimeout }: StateEditOptions,
   work: (backend: StateBackend) => Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
   const backend = toBackend(path);

@@ -7,13 +7,14 @@ import { createHash } from "node:crypto";
  * A piece of output text: either a string, or a deterministic function that generates the string on demand to save
  * memory.
  */
-export type TextPart = string | (() => string);
+export type LazyTextChunk = string | (() => string);
 
-const resolvePart = (part: TextPart): string => (typeof part === "string" ? part : part());
+const resolvePart = (part: LazyTextChunk): string => (typeof part === "string" ? part : part());
 
-export const joinTextParts = (parts: Iterable<TextPart>): string => Array.from(parts, resolvePart).join("");
+export const joinTextParts = (parts: Iterable<LazyTextChunk>): string =>
+  Array.from(parts, resolvePart).join("");
 
-export interface EncodedText {
+export interface Utf8Chunks {
   /** The UTF-8 chunks, which can be iterated more than once. */
   readonly bytes: Iterable<Uint8Array>;
   /** The total size in bytes. */
@@ -29,7 +30,7 @@ const chunkLength = 1 << 18;
  * Encodes text parts as UTF-8 and computes their SHA-256 hash. The parts are collected immediately, but the bytes are
  * regenerated on each iteration to save memory.
  */
-export function encodeText(parts: Iterable<TextPart>): EncodedText {
+export function encodeText(parts: Iterable<LazyTextChunk>): Utf8Chunks {
   const taken = [...parts];
   const bytes = { [Symbol.iterator]: () => encodeChunks(taken) };
   const hash = createHash("sha256");
@@ -41,7 +42,7 @@ export function encodeText(parts: Iterable<TextPart>): EncodedText {
   return { bytes, size, hash: hash.digest("hex") };
 }
 
-function* encodeChunks(parts: readonly TextPart[]): Generator<Uint8Array> {
+function* encodeChunks(parts: readonly LazyTextChunk[]): Generator<Uint8Array> {
   let waiting = "";
   for (const part of parts) {
     waiting += resolvePart(part);

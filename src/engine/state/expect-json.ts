@@ -49,13 +49,13 @@ export function expectKey(scanner: JsonScanner, address: string): InstanceKey {
  * A cache of parsed values, keyed by their JSON text. The instances of a resource share their dependencies and usually
  * their private data and sensitive paths. Without the cache, these copies would take up much of a large state's memory.
  */
-export interface InternCache {
+export interface ParsedJsonCache {
   readonly lists: Map<string, readonly string[]>;
   readonly bytes: Map<string, Uint8Array>;
   readonly texts: Map<string, string>;
 }
 
-export const createInternCache = (): InternCache => ({
+export const createInternCache = (): ParsedJsonCache => ({
   lists: new Map(),
   bytes: new Map(),
   texts: new Map(),
@@ -68,7 +68,7 @@ export const detachString = (text: string): string => Buffer.from(text).toString
 export const compactText = (json: string): string =>
   json.includes("\n") ? toSingleLine(json) : detachString(json);
 
-export function expectBytes(scanner: JsonScanner, cache: InternCache): Uint8Array {
+export function expectBytes(scanner: JsonScanner, cache: ParsedJsonCache): Uint8Array {
   expect(scanner, "string", "private");
   const text = scanner.string();
   const found = cache.bytes.get(text);
@@ -79,7 +79,7 @@ export function expectBytes(scanner: JsonScanner, cache: InternCache): Uint8Arra
 }
 
 /** Reads the next value as single-line JSON text. Equal values share one string. */
-export function readInternedJson(scanner: JsonScanner, cache: InternCache): string {
+export function readInternedJson(scanner: JsonScanner, cache: ParsedJsonCache): string {
   const text = scanner.raw();
   const found = cache.texts.get(text);
   if (found !== undefined) return found;
@@ -88,7 +88,11 @@ export function readInternedJson(scanner: JsonScanner, cache: InternCache): stri
   return compact;
 }
 
-export function expectStrings(scanner: JsonScanner, address: string, cache: InternCache): readonly string[] {
+export function expectStrings(
+  scanner: JsonScanner,
+  address: string,
+  cache: ParsedJsonCache,
+): readonly string[] {
   const text = scanner.raw();
   const found = cache.lists.get(text);
   if (found !== undefined) return found;

@@ -7,7 +7,7 @@ import {
   formatModulePath,
   type InstanceAddress,
   type InstanceKey,
-  type ModuleStep,
+  type ModulePathSegment,
   parseAddress,
   parseModule,
   type ResourceName,
@@ -17,7 +17,7 @@ import type { StateStore } from "./store.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
 /** An edit of the state that has been checked but not stored yet. */
-export interface InstanceEdit {
+export interface PendingStateEdit {
   /** The reason why the edit is impossible. If it is set, no instance is affected. */
   readonly problem: Diagnostic | undefined;
   /** The affected instances. A deposed object is not listed separately from its instance. */
@@ -29,7 +29,7 @@ export interface InstanceEdit {
 export function prepareRemoval(
   instances: readonly StoredInstance[],
   addresses: readonly string[],
-): InstanceEdit {
+): PendingStateEdit {
   const { selected, problem } = selectInstances(instances, addresses);
   return {
     problem,
@@ -45,7 +45,7 @@ export function prepareMove(
   instances: readonly StoredInstance[],
   source: string,
   destination: string,
-): InstanceEdit {
+): PendingStateEdit {
   const { moves, problem } = planMoves(instances, source, destination);
   const destinations = new Map(moves.map(({ from, to }) => [from.address, to]));
   return {
@@ -65,7 +65,7 @@ const uniqueAddresses = (instances: readonly StoredInstance[]): readonly string[
 ];
 
 /** A stored instance and its destination address. */
-interface Move {
+interface StateInstanceMove {
   readonly from: StoredInstance;
   readonly resource: ResourceName;
   readonly key: InstanceKey;
@@ -79,7 +79,7 @@ export function planMoves(
   instances: readonly StoredInstance[],
   source: string,
   destination: string,
-): { readonly moves: readonly Move[]; readonly problem?: Diagnostic } {
+): { readonly moves: readonly StateInstanceMove[]; readonly problem?: Diagnostic } {
   const { selected, problem } = selectInstances(instances, [source]);
   if (problem !== undefined) return { moves: [], problem };
   const module = parseModule(source);
@@ -100,9 +100,13 @@ export function planMoves(
       );
 }
 
-type MovePlan = ReturnType<typeof planMoves>;
+type PlannedStateMoves = ReturnType<typeof planMoves>;
 
-function moveResource(selected: readonly StoredInstance[], source: string, destination: string): MovePlan {
+function moveResource(
+  selected: readonly StoredInstance[],
+  source: string,
+  destination: string,
+): PlannedStateMoves {
   const target = parseAddress(destination);
   const { type } = selected[0]!;
   if (target === undefined)
@@ -137,9 +141,9 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
 /** Computes the moves for a module. If neither address has a key, all module instances move and keep their keys. */
 function moveModule(
   selected: readonly StoredInstance[],
-  source: readonly ModuleStep[],
+  source: readonly ModulePathSegment[],
   destination: string,
-): MovePlan {
+): PlannedStateMoves {
   const target = parseModule(destination);
   if (target === undefined)
     return rejectMove(
@@ -169,7 +173,7 @@ function moveModule(
   };
 }
 
-function move(from: StoredInstance, to: InstanceAddress): Move {
+function move(from: StoredInstance, to: InstanceAddress): StateInstanceMove {
   const { type, name, key } = to;
   return { from, resource: { module: formatModulePath(to), type, name }, key, to: formatAddress(to) };
 }

@@ -32,7 +32,7 @@ import { removeStaleTempFiles } from "./stale-temp-files.ts";
 /** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 250;
 
-export interface Lock {
+export interface StateFileLock {
   readonly info: LockInfo;
   /**
    * Releases the lock if this process still holds it.
@@ -42,19 +42,19 @@ export interface Lock {
   release(): Promise<readonly Diagnostic[]>;
 }
 
-export interface LockParameters {
+export interface StateLockParameters {
   /** The operation name to record in the lock, as OpenTofu spells it, such as `OperationTypeApply` or `state rm`. */
   readonly operation: string;
   /** How long to wait if another process holds the lock, in milliseconds. */
   readonly timeout: number;
 }
 
-export interface LockRequest extends LockParameters {
+export interface LockRequest extends StateLockParameters {
   readonly statePath: string;
 }
 
 export type LockResult =
-  | { readonly lock: Lock; readonly problem?: undefined }
+  | { readonly lock: StateFileLock; readonly problem?: undefined }
   | { readonly lock?: undefined; readonly problem: Diagnostic };
 
 export const lockPath = (statePath: string): string =>
@@ -67,7 +67,7 @@ export async function lockState(request: LockRequest): Promise<LockResult> {
   const text = JSON.stringify(info);
   const until = Date.now() + request.timeout;
   for (;;) {
-    let held: HeldLock | undefined;
+    let held: ExistingLockFile | undefined;
     try {
       held = await tryAcquire(path, text);
     } catch (error) {
@@ -83,7 +83,7 @@ export async function lockState(request: LockRequest): Promise<LockResult> {
 }
 
 /** An existing lock file. */
-interface HeldLock {
+interface ExistingLockFile {
   readonly path: string;
   readonly text: string;
   /** The parsed content, or undefined if the file is unreadable or invalid. */
@@ -91,7 +91,7 @@ interface HeldLock {
 }
 
 /** Tries to acquire a lock file. Returns undefined on success, or the existing lock if another process holds it. */
-async function tryAcquire(path: string, text: string): Promise<HeldLock | undefined> {
+async function tryAcquire(path: string, text: string): Promise<ExistingLockFile | undefined> {
   for (;;) {
     if (await createAtomically(path, text)) return undefined;
     const held = await readLock(path);
@@ -105,7 +105,10 @@ async function tryAcquire(path: string, text: string): Promise<HeldLock | undefi
  * Atomically replaces a stale lock. Several processes may detect the stale lock at once, so each must first acquire a
  * takeover lock and then check that the stale lock is still in place.
  */
-async function takeOver({ path, text: stale }: HeldLock, text: string): Promise<HeldLock | undefined> {
+async function takeOver(
+  { path, text: stale }: ExistingLockFile,
+  text: string,
+): Promise<ExistingLockFile | undefined> {
   const guard = `${path}.takeover`;
   const busy = await tryAcquire(guard, text);
   if (busy !== undefined) return busy;
@@ -185,7 +188,7 @@ async function writeNew(path: string, text: string): Promise<void> {
  * Reads a lock file, or returns undefined if it does not exist. An unreadable file counts as a lock with an unknown
  * holder.
  */
-async function readLock(path: string): Promise<HeldLock | undefined> {
+async function readLock(path: string): Promise<ExistingLockFile | undefined> {
   try {
     const text = (await readRegular(path)).toString("utf8");
     return { path, text, info: parseLockInfo(text) };

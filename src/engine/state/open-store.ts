@@ -3,16 +3,21 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { truncate } from "../../platform/files/write.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
 import { toBackend } from "./file-backend.ts";
-import { applyEntries, corruptJournalError, type JournalBase, readJournal } from "./journal/journal.ts";
+import {
+  applyEntries,
+  corruptJournalError,
+  type JournalBaseVersion,
+  readJournal,
+} from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
-import { State, type StateFile } from "./state.ts";
+import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import { readTextIfExists } from "./state-file-text.ts";
 import type { StateStore } from "./store.ts";
-import { StoreWriter } from "./store-writer.ts";
+import { StateStoreWriter } from "./store-writer.ts";
 import { UnfinishedChanges } from "./unfinished-changes.ts";
 
-export type OpenedStore =
+export type OpenStateStoreResult =
   | {
       readonly store: StateStore;
       /** Warnings about files that an earlier run left behind. */
@@ -24,7 +29,7 @@ export type OpenedStore =
 /**
  * Reads the state and recovers any changes from the journal of an interrupted run. The caller must hold the state lock.
  */
-export async function openStore(location: StateLocation): Promise<OpenedStore> {
+export async function openStore(location: StateLocation): Promise<OpenStateStoreResult> {
   const backend = toBackend(location);
   try {
     return await open(backend);
@@ -35,16 +40,16 @@ export async function openStore(location: StateLocation): Promise<OpenedStore> {
   }
 }
 
-async function open(backend: StateBackend): Promise<OpenedStore> {
+async function open(backend: StateBackend): Promise<OpenStateStoreResult> {
   const { text: content, problem: emptied } = await backend.read();
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
   const hash = backend.computeHash(content);
-  const state = new State(file);
+  const state = new MutableState(file);
   const journal = await readTextIfExists(backend.journal);
   if (journal === undefined)
-    return { store: new StoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
+    return { store: new StateStoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
   const read = readJournal(journal, hash);
   if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
   if (read.kind === "misfit") return { problem: journalMismatchError(backend, file, read.base) };
@@ -52,7 +57,7 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
   // Drop a partial last line, which would otherwise corrupt the next line that is appended.
   await truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
   const begun = dropCompletedChanges(read.begun, state);
-  const writer = new StoreWriter(backend, file, state, hash, begun);
+  const writer = new StateStoreWriter(backend, file, state, hash, begun);
   const problems = await writer.recoverJournal(read.base.lineage, read.entries.length > 0);
   if (problems.length > 0) return { problem: problems[0]! };
   return {
@@ -66,7 +71,7 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
  * Filters the creates and updates that a killed run left unfinished. A create is dropped if its instance is now in the
  * state, and an update is dropped if its instance has been removed.
  */
-function dropCompletedChanges(begun: UnfinishedChanges, state: State): UnfinishedChanges {
+function dropCompletedChanges(begun: UnfinishedChanges, state: MutableState): UnfinishedChanges {
   const open = new UnfinishedChanges();
   for (const [address, { module, type, name, instances }] of begun.resources) {
     for (const instance of instances.values())
@@ -81,7 +86,7 @@ function dropCompletedChanges(begun: UnfinishedChanges, state: State): Unfinishe
 const journalMismatchError = (
   { journal, name }: StateBackend,
   file: StateFile,
-  base: JournalBase,
+  base: JournalBaseVersion,
 ): Diagnostic =>
   errorDiagnostic(
     "state-journal-mismatch",

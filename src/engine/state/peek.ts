@@ -3,11 +3,11 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { toBackend } from "./file-backend.ts";
 import { applyEntries, corruptJournalError, readJournal } from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
-import { State, type StateFile } from "./state.ts";
+import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import { readTextIfExists } from "./state-file-text.ts";
 
-export type PeekResult =
+export type UnlockedStateReadResult =
   | { readonly file: StateFile; readonly problem?: undefined }
   | { readonly file?: undefined; readonly problem: Diagnostic };
 
@@ -15,7 +15,7 @@ export type PeekResult =
  * Returns the state, including the changes in the journal of an interrupted run. A missing file is treated as an empty
  * state.
  */
-export async function peekState(location: StateLocation): Promise<PeekResult> {
+export async function peekState(location: StateLocation): Promise<UnlockedStateReadResult> {
   const backend = toBackend(location);
   try {
     const { text, problem: emptied } = await backend.read();
@@ -27,7 +27,7 @@ export async function peekState(location: StateLocation): Promise<PeekResult> {
     const read = readJournal(journal, backend.computeHash(text));
     if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
     if (read.kind === "misfit") return { problem: journalMismatchError(backend) };
-    const state = new State(file);
+    const state = new MutableState(file);
     applyEntries(state, read.entries);
     const lineage = file.lineage === "" ? read.base.lineage : file.lineage;
     return { file: state.toFile({ serial: file.serial, lineage }) };

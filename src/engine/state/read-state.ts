@@ -16,18 +16,18 @@ import {
   expectKey,
   expectString,
   expectStrings,
-  type InternCache,
+  type ParsedJsonCache,
   readInternedJson,
   StateError,
 } from "./expect-json.ts";
 import {
   emptyStateFile,
-  type ForeignResource,
   type StateFile,
   type StateInstance,
   type StateOutput,
   type StateResource,
   storedProvider,
+  type UnmanagedStateResource,
 } from "./state.ts";
 
 export type ReadStateResult =
@@ -104,7 +104,7 @@ function readFile(scanner: JsonScanner): StateFile {
   let lineage: string | undefined;
   let outputs: ReadonlyMap<string, StateOutput> = new Map();
   const resources = new Map<string, StateResource>();
-  const foreign: ForeignResource[] = [];
+  const foreign: UnmanagedStateResource[] = [];
   let checkResults = "null";
   scanner.object((name) => {
     // Detect encryption early, so that the file is not reported as corrupt or invalid.
@@ -158,7 +158,7 @@ export function readOutputs(scanner: JsonScanner): ReadonlyMap<string, StateOutp
 function readResources(
   scanner: JsonScanner,
   resources: Map<string, StateResource>,
-  foreign: ForeignResource[],
+  foreign: UnmanagedStateResource[],
 ): void {
   if (scanner.kind() === "null") {
     scanner.skip();
@@ -183,7 +183,7 @@ function readResources(
   });
 }
 
-interface ResourceHeader {
+interface StateResourceHeader {
   readonly module: string;
   readonly mode: string;
   readonly type: string;
@@ -191,18 +191,18 @@ interface ResourceHeader {
   readonly provider: string;
 }
 
-interface Instances {
+interface StateResourceInstances {
   readonly current: ReadonlyMap<InstanceKey, StateInstance>;
   readonly deposed: ReadonlyMap<string, StateInstance>;
 }
 
 /** Reads a resource entry. Its instances are parsed only if the Conn3x provider manages it. */
 function readResource(scanner: JsonScanner): {
-  readonly head: ResourceHeader;
-  readonly instances: Instances | undefined;
+  readonly head: StateResourceHeader;
+  readonly instances: StateResourceInstances | undefined;
 } {
   const head = { module: "", mode: "", type: "", name: "", provider: "" };
-  let instances: Instances | undefined;
+  let instances: StateResourceInstances | undefined;
   // The `instances` field can only be parsed once the provider is known. If it comes first in the JSON, buffer its raw
   // text here.
   let early: string | undefined;
@@ -232,13 +232,13 @@ function readResource(scanner: JsonScanner): {
   };
 }
 
-const isConn3xResource = ({ provider, mode, type, name }: ResourceHeader): boolean =>
+const isConn3xResource = ({ provider, mode, type, name }: StateResourceHeader): boolean =>
   provider === storedProvider && mode === "managed" && type !== "" && name !== "";
 
-const formatResourceAddress = ({ module, mode, type, name }: ResourceHeader): string =>
+const formatResourceAddress = ({ module, mode, type, name }: StateResourceHeader): string =>
   inModule(module, mode === "data" ? `data.${type}.${name}` : `${type}.${name}`);
 
-function readInstances(scanner: JsonScanner, address: string): Instances {
+function readInstances(scanner: JsonScanner, address: string): StateResourceInstances {
   const current = new Map<InstanceKey, StateInstance>();
   const deposed = new Map<string, StateInstance>();
   const cache = createInternCache();
@@ -259,7 +259,7 @@ function readInstances(scanner: JsonScanner, address: string): Instances {
 export function readInstance(
   scanner: JsonScanner,
   address: string,
-  cache: InternCache = createInternCache(),
+  cache: ParsedJsonCache = createInternCache(),
 ): StateInstance {
   let key: InstanceKey;
   let status: unknown;

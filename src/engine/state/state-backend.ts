@@ -4,8 +4,8 @@
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { EncodedText, TextPart } from "./encode-text.ts";
-import type { LockParameters, LockResult } from "./lock.ts";
+import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
+import type { LockResult, StateLockParameters } from "./lock.ts";
 import type { StateFileText } from "./state-file-text.ts";
 
 /** The storage for one state. */
@@ -21,7 +21,7 @@ export interface StateBackend {
   /** A warning that `init` shows if the connection to the backend is insecure. */
   readonly caution?: Diagnostic | undefined;
   /** Acquires the state lock and prepares the backend for writing. */
-  lock(terms: LockParameters): Promise<LockResult>;
+  lock(terms: StateLockParameters): Promise<LockResult>;
   /**
    * Releases a lock that another process left behind.
    *
@@ -33,13 +33,13 @@ export interface StateBackend {
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
   computeHash(text: string | undefined): string;
   /** Encodes a serialised state for writing, and computes its size and hash. */
-  encode(parts: Iterable<TextPart>): EncodedText;
+  encode(parts: Iterable<LazyTextChunk>): Utf8Chunks;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   readCurrentHash(): Promise<string>;
   /** Backs up the stored state. Remote backends skip this step. Throws the same errors as {@link read}. */
   backUp(): Promise<void>;
   /** Replaces the stored state. Throws the same errors as {@link read}. */
-  write(content: EncodedText): Promise<void>;
+  write(content: Utf8Chunks): Promise<void>;
   /** Closes any open connections. The caller must release the lock first. */
   close(): Promise<void>;
 }

@@ -8,7 +8,7 @@ import { numberValue, unknownValue } from "../../values/value.ts";
 import { encodeText } from "./encode-text.ts";
 import { escapeLikeGo, indentJson } from "./json-layout.ts";
 import { readState } from "./read-state.ts";
-import { State, type StateFile, type StateInstance, storedProvider } from "./state.ts";
+import { MutableState, type StateFile, type StateInstance, storedProvider } from "./state.ts";
 import { serializeValue } from "./value-text.ts";
 import { compareKeys, formatState, serializeState } from "./write-state.ts";
 
@@ -163,7 +163,7 @@ const instance = (key: InstanceKey, attributes = "{}"): StateInstance => ({
 });
 
 test("adds, replaces and removes instances, and removes a resource with its last instance", () => {
-  const state = new State(read(""));
+  const state = new MutableState(read(""));
   state.put("conn3x_file", "a", instance("h1"));
   state.put("conn3x_file", "a", instance("h2"));
   state.put("conn3x_file", "a", instance("h1", '{"x":1}'));
@@ -177,7 +177,7 @@ test("adds, replaces and removes instances, and removes a resource with its last
 test("writes a consistent snapshot even if the state changes during the write", () => {
   const text = withConn3xProvider(fixture("opentofu-1.12.tfstate"));
   const file = read(text);
-  const state = new State(file);
+  const state = new MutableState(file);
   const { bytes } = encodeText(serializeState(state.toFile(file)));
   state.remove("terraform_data.c", 0);
   state.put("terraform_data", "a", instance("a"));
@@ -197,7 +197,7 @@ test("round-trips arbitrary instances", () => {
   });
   fc.assert(
     fc.property(fc.uniqueArray(stored, { selector: ({ key }) => key }), (instances) => {
-      const state = new State(read(""));
+      const state = new MutableState(read(""));
       for (const one of instances) state.put("conn3x_file", "a", { ...one, sensitivePaths: "[]" });
       const text = formatState(state.toFile({ serial: 1, lineage: "l" }));
       const back = [...(read(text).resources.get("conn3x_file.a")?.instances.values() ?? [])];

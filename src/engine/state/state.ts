@@ -2,7 +2,7 @@
  * @module The in-memory model of a state in OpenTofu's state format version 4.
  *
  * Objects are kept as JSON text, because only the provider has their schemas and their numbers may exceed JavaScript's
- * precision. Instances are immutable, and {@link State} adds or removes one in constant time.
+ * precision. Instances are immutable, and {@link MutableState} adds or removes one in constant time.
  */
 import { type InstanceKey, type ResourceName, resourceAddress } from "../../values/address.ts";
 
@@ -47,7 +47,7 @@ export interface StateOutput {
 }
 
 /** A resource in the state that the embedded engine does not manage. It is preserved unchanged. */
-export interface ForeignResource {
+export interface UnmanagedStateResource {
   /** The module address, which is used to sort the resources in the file. */
   readonly module: string;
   readonly mode: string;
@@ -69,7 +69,7 @@ export interface StateFile {
    * The resources, keyed by an address such as `conn3x_file.web__config` or `module.a["x"].conn3x_file.web__config`.
    */
   readonly resources: ReadonlyMap<string, StateResource>;
-  readonly foreign: readonly ForeignResource[];
+  readonly foreign: readonly UnmanagedStateResource[];
   /** The `check_results` field, as JSON text. */
   readonly checkResults: string;
 }
@@ -84,15 +84,15 @@ export const emptyStateFile: StateFile = {
   checkResults: "null",
 };
 
-interface MutableResource extends StateResource {
+interface MutableStateResource extends StateResource {
   readonly instances: Map<InstanceKey, StateInstance>;
   readonly deposed: Map<string, StateInstance>;
 }
 
 /** The mutable state of a run: the current instances, outputs and check results. */
-export class State {
+export class MutableState {
   readonly #base: StateFile;
-  readonly #resources = new Map<string, MutableResource>();
+  readonly #resources = new Map<string, MutableStateResource>();
   #outputs: ReadonlyMap<string, StateOutput>;
   #checkResults: string;
 

@@ -6,12 +6,12 @@
 
 import { randomUUID } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { PlainError } from "../../diagnostics/internal-error.ts";
+import { DisplayableError } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
-import type { EncodedText } from "./encode-text.ts";
+import type { Utf8Chunks } from "./encode-text.ts";
 import { writeErroredState } from "./errored-state.ts";
 import {
   beginLine,
@@ -25,7 +25,7 @@ import {
 } from "./journal/journal.ts";
 import { JournalFile } from "./journal/journal-file.ts";
 import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
-import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
+import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateIdentity, StateStore } from "./store.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
@@ -37,8 +37,8 @@ import { serializeState } from "./write-state.ts";
  */
 const bytesPerMillisecond = 500;
 
-export class StoreWriter implements StateStore {
-  readonly state: State;
+export class StateStoreWriter implements StateStore {
+  readonly state: MutableState;
   readonly begun: UnfinishedChanges;
   readonly file: StateFile;
   problem: Diagnostic | undefined;
@@ -58,7 +58,13 @@ export class StoreWriter implements StateStore {
   #size = 0;
   #folding: Promise<void> = Promise.resolve();
 
-  constructor(backend: StateBackend, file: StateFile, state: State, hash: string, begun: UnfinishedChanges) {
+  constructor(
+    backend: StateBackend,
+    file: StateFile,
+    state: MutableState,
+    hash: string,
+    begun: UnfinishedChanges,
+  ) {
     this.begun = begun;
     this.#backend = backend;
     this.file = file;
@@ -251,7 +257,7 @@ export class StoreWriter implements StateStore {
 
   async #checkUntouched(): Promise<void> {
     if ((await this.#backend.readCurrentHash()) !== this.#hash)
-      throw new PlainError("another program modified the state during this run");
+      throw new DisplayableError("another program modified the state during this run");
   }
 
   /** Backs up the previous state before this run's first write. */
@@ -262,7 +268,7 @@ export class StoreWriter implements StateStore {
   }
 
   /** Writes the state to `errored.tfstate`, as OpenTofu does if the backend cannot save it. */
-  async #keepHere({ bytes }: EncodedText): Promise<void> {
+  async #keepHere({ bytes }: Utf8Chunks): Promise<void> {
     const kept = await writeErroredState(bytes);
     const { problem } = this;
     if (problem !== undefined) this.problem = { ...problem, detail: `${problem.detail}\n\n${kept}` };

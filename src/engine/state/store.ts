@@ -3,13 +3,13 @@
 import { basename, dirname, join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
+import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
 
 /** A state and its journal, opened by the run that holds the lock. */
 export interface StateStore {
   /** The current state. Modify it only through the methods of the store. */
-  readonly state: State;
+  readonly state: MutableState;
   /** The state file as it was when the store was opened. */
   readonly file: StateFile;
   /** The lineage, serial and hash of the currently stored state. */

@@ -6,15 +6,15 @@
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { joinTextParts, type TextPart } from "./encode-text.ts";
+import { joinTextParts, type LazyTextChunk } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import {
-  type ForeignResource,
   type StateFile,
   type StateInstance,
   type StateOutput,
   type StateResource,
   storedProvider,
+  type UnmanagedStateResource,
 } from "./state.ts";
 
 /** Formats a state as fully indented JSON, in the same layout as OpenTofu. */
@@ -25,7 +25,10 @@ export const formatState = (state: StateFile): string =>
  * Serialises a state in parts for storage. By default each instance is on one line, because indentation would double
  * the size.
  */
-export function* serializeState(state: StateFile, instanceText = serializeInstance): Generator<TextPart> {
+export function* serializeState(
+  state: StateFile,
+  instanceText = serializeInstance,
+): Generator<LazyTextChunk> {
   yield `{\n  "version": 4,\n  "terraform_version": ${jsonString(state.toolVersion)},\n`;
   yield `  "serial": ${state.serial},\n  "lineage": ${jsonString(state.lineage)},\n`;
   yield `  "outputs": ${serializeOutputs(state.outputs)},\n  "resources": `;
@@ -49,8 +52,9 @@ const outputMembers = ({ value, type, sensitive }: StateOutput): string[] => [
   ...(sensitive ? ['"sensitive": true'] : []),
 ];
 
-function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<TextPart> {
-  const found: { readonly sortKey: ResourceHead; readonly parts: () => Iterable<TextPart> }[] = [];
+function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<LazyTextChunk> {
+  const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<LazyTextChunk> }[] =
+    [];
   for (const resource of state.resources.values()) {
     const sortKey = { ...resource, mode: "managed" };
     found.push({ sortKey, parts: () => resourceParts(resource, instanceText) });
@@ -70,9 +74,9 @@ function* resourcesParts(state: StateFile, instanceText: typeof serializeInstanc
   yield "\n  ]";
 }
 
-type ResourceHead = Pick<ForeignResource, "module" | "mode" | "type" | "name">;
+type ResourceAddressFields = Pick<UnmanagedStateResource, "module" | "mode" | "type" | "name">;
 
-const compareAddresses = (a: ResourceHead, b: ResourceHead): number =>
+const compareAddresses = (a: ResourceAddressFields, b: ResourceAddressFields): number =>
   compareText(a.module, b.module) ||
   compareText(a.mode, b.mode) ||
   compareText(a.type, b.type) ||
@@ -81,7 +85,7 @@ const compareAddresses = (a: ResourceHead, b: ResourceHead): number =>
 function* resourceParts(
   { module, type, name, instances, deposed }: StateResource,
   instanceText: typeof serializeInstance,
-): Generator<TextPart> {
+): Generator<LazyTextChunk> {
   const all = deposed === undefined ? instances.values() : [...instances.values(), ...deposed.values()];
   const sorted = [...all].sort(
     (a, b) => compareKeys(a.key, b.key) || compareText(a.deposed ?? "", b.deposed ?? ""),

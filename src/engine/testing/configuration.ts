@@ -8,9 +8,9 @@ import { declareCheck } from "../../compiler/declare/check.ts";
 import { declareModule } from "../../compiler/declare/module.ts";
 import { declareImport, declareMoved, declareRemoved } from "../../compiler/declare/moves.ts";
 import { declareOutput } from "../../compiler/declare/values.ts";
-import type { Configuration, Resource, Variable } from "../../compiler/model.ts";
+import type { Configuration, Resource, VariableBlock } from "../../compiler/model.ts";
 import { readModuleSource } from "../../compiler/source/module-source.ts";
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
@@ -33,8 +33,10 @@ function parseModule(name: string, text: string, modules: Readonly<Record<string
   const { body, diagnostics, comments } = parseFile(file);
   const blocks = body.items.filter((item) => item.kind === "block");
   const of = (type: string): readonly Block[] => blocks.filter((block) => block.type === type);
-  const declared = <T>(type: string, declare: (block: Block, report: Report) => T | undefined): T[] =>
-    of(type).flatMap((block) => declare(block, throwDiagnostic) ?? []);
+  const declared = <T>(
+    type: string,
+    declare: (block: Block, report: DiagnosticCallback) => T | undefined,
+  ): T[] => of(type).flatMap((block) => declare(block, throwDiagnostic) ?? []);
   const called = new Map(
     Object.entries(modules).map(([source, module]) => [
       source,
@@ -74,7 +76,7 @@ function parseModule(name: string, text: string, modules: Readonly<Record<string
   };
 }
 
-const throwDiagnostic: Report = ({ summary, detail }) => {
+const throwDiagnostic: DiagnosticCallback = ({ summary, detail }) => {
   throw new Error(`${summary}: ${detail}`);
 };
 
@@ -123,7 +125,7 @@ function parseDependencyAddress(expression: Expression): string {
   return `${expression.object.name}.${expression.name}`;
 }
 
-function parseVariable(block: Block): Variable {
+function parseVariable(block: Block): VariableBlock {
   return {
     name: block.labels[0]!.value,
     type: findArgument(block, "type"),

@@ -12,7 +12,7 @@ import type {
   Provider,
 } from "../../core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Decision, ReasonKind } from "../../revision/decision.ts";
+import type { ChangeReasonKind, Decision } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Path } from "../../values/path.ts";
@@ -214,7 +214,7 @@ const fakeHash = (content: string): Value => stringValue(`sha(${content})`);
 const withFields = (object: Value, changes: Record<string, Value>): Value =>
   objectValue(new Map([...fields(object), ...Object.entries(changes)]));
 
-const decision = (action: Decision["action"], kind?: ReasonKind): Decision => ({
+const decision = (action: Decision["action"], kind?: ChangeReasonKind): Decision => ({
   action,
   reasons: kind === undefined ? [] : [{ kind }],
   edits: [],

@@ -10,10 +10,10 @@ import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from 
 import { dynamicType, stringType, type Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
-import { type HostOptions, readAnsibleHosts } from "./ansible/hosts.ts";
+import { type InventoryConversionOptions, readAnsibleHosts } from "./ansible/hosts.ts";
 import { InventoryError } from "./inventory-error.ts";
 
-export interface ProviderParameter {
+export interface ProviderFunctionParameter {
   readonly name: string;
   readonly type: Type;
   /**
@@ -31,9 +31,9 @@ export interface ProviderFunction {
   readonly description: string;
   /** An HCL example for the reference documentation. */
   readonly example: string;
-  readonly params: readonly ProviderParameter[];
+  readonly params: readonly ProviderFunctionParameter[];
   /** An optional final parameter. */
-  readonly variadic?: ProviderParameter;
+  readonly variadic?: ProviderFunctionParameter;
   /**
    * Evaluates the function and returns a value for the `hosts` argument of a circuit.
    *
@@ -114,7 +114,7 @@ export function callProviderFunction(
   }
 }
 
-function parseHostOptions([options = {}, ...more]: readonly Plain[]): HostOptions {
+function parseHostOptions([options = {}, ...more]: readonly Plain[]): InventoryConversionOptions {
   if (!isPlainObject(options) || more.length > 0)
     throw new InventoryError('the options must be a single object, such as { ignore = ["name"] }');
   const names = ["ignore", "playbook_dir", "skip_vaulted", "vault_password"];

@@ -1,5 +1,5 @@
 /** @module Validates the address and settings of a host in a circuit. */
-import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { findClosestName } from "../../diagnostics/suggestions.ts";
 import {
@@ -13,7 +13,7 @@ import {
   nameSettingError,
 } from "./host-problems.ts";
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
-import type { LoginInput, LoginInputEntry } from "./login-input.ts";
+import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
 import { checkSshSetting, hostSettings } from "./settings.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
@@ -27,7 +27,7 @@ export type HostProblemReporter = (problem: Diagnostic, setting?: string) => voi
  *   never used.
  */
 export function checkHost(
-  host: LoginInput,
+  host: UnvalidatedLoginValue,
   report: HostProblemReporter,
   ownName?: string,
 ): ReadonlySet<string> {
@@ -41,8 +41,8 @@ export function checkHost(
 const onlyAddress: ReadonlySet<string> = new Set(["address"]);
 
 function checkHostObject(
-  entries: readonly LoginInputEntry[],
-  host: LoginInput,
+  entries: readonly UnvalidatedLoginAttribute[],
+  host: UnvalidatedLoginValue,
   report: HostProblemReporter,
   ownName: string | undefined,
 ): ReadonlySet<string> {
@@ -74,7 +74,7 @@ function checkHostObject(
 
 /** Reports unknown setting names, and returns whether one of them looks like a misspelling of `address`. */
 function checkNames(
-  entries: readonly LoginInputEntry[],
+  entries: readonly UnvalidatedLoginAttribute[],
   report: HostProblemReporter,
   ownName: string | undefined,
 ): boolean {
@@ -94,7 +94,10 @@ function checkNames(
 }
 
 /** Checks that a host's `groups` setting is a list or set of valid group names. */
-function checkGroups({ kind, items, description, range }: LoginInput, report: Report): void {
+function checkGroups(
+  { kind, items, description, range }: UnvalidatedLoginValue,
+  report: DiagnosticCallback,
+): void {
   if (kind === "unknown" || kind === "null") return;
   if (items === undefined) report(invalidGroupsError(description, { range }));
   for (const group of items ?? []) {
@@ -105,7 +108,7 @@ function checkGroups({ kind, items, description, range }: LoginInput, report: Re
   }
 }
 
-function checkAddress(address: LoginInput, report: HostProblemReporter): ReadonlySet<string> {
+function checkAddress(address: UnvalidatedLoginValue, report: HostProblemReporter): ReadonlySet<string> {
   const problem = findAddressProblem(address);
   if (problem === undefined) return new Set();
   report(problem, "address");
@@ -118,7 +121,7 @@ function findAddressProblem({
   description,
   isFromSource,
   range,
-}: LoginInput): Diagnostic | undefined {
+}: UnvalidatedLoginValue): Diagnostic | undefined {
   switch (kind) {
     case "unknown":
       return undefined;

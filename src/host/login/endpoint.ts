@@ -14,10 +14,10 @@ import { getPath } from "../../values/walk.ts";
 import type { Session } from "../ssh/index.ts";
 
 /** The address and port of a host, such as `10.0.1.5:22`. */
-export type Endpoint = string;
+export type SshEndpoint = string;
 
 /** Returns the endpoint of an `ssh` block, or undefined if the address is not set or the endpoint is not known yet. */
-export function getEndpoint(ssh: Value | undefined): Endpoint | undefined {
+export function getEndpoint(ssh: Value | undefined): SshEndpoint | undefined {
   if (ssh === undefined) return undefined;
   const [address, port] = ["address", "port"].map((name) => getPath(ssh, at(name))?.data ?? null);
   if (typeof address !== "string") return undefined;
@@ -26,7 +26,7 @@ export function getEndpoint(ssh: Value | undefined): Endpoint | undefined {
 }
 
 /** Formats an endpoint for messages. The default port is omitted, and a sensitive address is masked. */
-export const formatEndpoint = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
+export const formatEndpoint = (endpoint: SshEndpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
 
 /**
  * Checks whether a resource's SSH address or port has changed since the resource was last read. An address that is
@@ -39,7 +39,7 @@ export const formatEndpoint = (endpoint: Endpoint): string => maskIfSecret(endpo
 export function hasEndpointChanged(
   stored: Value | undefined,
   desired: Value | undefined,
-  readAt: Endpoint | undefined,
+  readAt: SshEndpoint | undefined,
 ): boolean {
   const before = getEndpoint(stored);
   if (before === undefined || desired === undefined) return false;

@@ -11,7 +11,7 @@
 /**
  * The parts of a `circuit_logins` key. `P` is the type of the host, which is a string or an expression that yields one.
  */
-export interface EntryParts<P = string> {
+export interface CircuitLoginKeyParts<P = string> {
   readonly circuit: string;
   /** The host that the entry applies to, or undefined if it applies to any host. */
   readonly host?: P | undefined;
@@ -19,12 +19,16 @@ export interface EntryParts<P = string> {
 }
 
 /** Returns the segments that form the key of an entry when they are concatenated. */
-export function entryNameSegments<P>({ circuit, host, member }: EntryParts<P>): readonly (string | P)[] {
+export function entryNameSegments<P>({
+  circuit,
+  host,
+  member,
+}: CircuitLoginKeyParts<P>): readonly (string | P)[] {
   if (member === undefined) return host === undefined ? [circuit] : [`${circuit}/`, host];
   return host === undefined ? [`${circuit}//${member}`] : [`${circuit}/`, host, `/${member}`];
 }
 
-export const formatEntryName = (parts: EntryParts): string => entryNameSegments(parts).join("");
+export const formatEntryName = (parts: CircuitLoginKeyParts): string => entryNameSegments(parts).join("");
 
 /**
  * Returns the last segment of a `circuit_logins` key: `NAME` for a step, or `handler.NAME` for a handler. The prefix is
@@ -43,7 +47,7 @@ export const getMemberName = (entryMember: string): string => entryMember.replac
  * Splits the `login` key of a stored `ssh` block into its parts, which identify a step even after it is removed from
  * the configuration.
  */
-export function parseEntryName(name: string): EntryParts {
+export function parseEntryName(name: string): CircuitLoginKeyParts {
   const [circuit = "", host, member] = name.split("/");
   return { circuit, host, member };
 }
@@ -52,7 +56,7 @@ export function parseEntryName(name: string): EntryParts {
  * Returns the `circuit_logins` keys to look up, from most to least specific: `CIRCUIT/HOST/STEP`, `CIRCUIT//STEP`,
  * `CIRCUIT/HOST` and `CIRCUIT`.
  */
-export function listFallbackNames({ circuit, host, member }: EntryParts): readonly string[] {
+export function listFallbackNames({ circuit, host, member }: CircuitLoginKeyParts): readonly string[] {
   return [
     ...(member === undefined
       ? []

@@ -17,7 +17,11 @@ export {
 
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";
-export { type LoginInput, type LoginInputEntry, loginInputFromValue } from "./login-input.ts";
+export {
+  type UnvalidatedLoginValue,
+  type UnvalidatedLoginAttribute,
+  loginInputFromValue,
+} from "./login-input.ts";
 export {
   invalidHostNameError,
   hostNamePattern,
@@ -47,6 +51,6 @@ export { entryMember, entryNameSegments, formatEntryName } from "./entry-name.ts
 export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
 
 // The effective settings of a login and the host that it connects to.
-export { type Endpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
+export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
 export { getHostIdentity } from "./endpoint.ts";
 export { mergeLoginSettings, type LoginProblem } from "./login-settings.ts";

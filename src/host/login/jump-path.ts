@@ -6,12 +6,12 @@
  * into it.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { LoginInput, LoginInputEntry } from "./login-input.ts";
+import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
 import { sshBlock } from "./schema.ts";
 import { unknownSettingError } from "./settings.ts";
 
@@ -45,7 +45,11 @@ export const jumpHostSecretName = (index: number, setting: string): string => `b
  *
  * @param reportName receives the errors for unknown setting names, while `report` receives all other errors
  */
-export function checkJumpHosts(input: LoginInput, report: Report, reportName: Report = report): void {
+export function checkJumpHosts(
+  input: UnvalidatedLoginValue,
+  report: DiagnosticCallback,
+  reportName: DiagnosticCallback = report,
+): void {
   if (input.kind === "unknown" || input.kind === "null") return;
   if (input.items !== undefined)
     for (const jumpHost of input.items) checkJumpHost(jumpHost, report, reportName);
@@ -62,7 +66,11 @@ export function checkJumpHosts(input: LoginInput, report: Report, reportName: Re
   }
 }
 
-function checkJumpHost(jumpHost: LoginInput, report: Report, reportName: Report): void {
+function checkJumpHost(
+  jumpHost: UnvalidatedLoginValue,
+  report: DiagnosticCallback,
+  reportName: DiagnosticCallback,
+): void {
   if (jumpHost.kind === "unknown") return;
   const { entries } = jumpHost;
   if (entries === undefined) {
@@ -90,7 +98,7 @@ export const missingBastionAddressError = (range: SourceRange): Diagnostic =>
 
 /** Reports an error if a login has more than one of `proxy_jump`, `proxy_command` and `bastion`. */
 export function checkOneJumpPath(
-  settings: readonly LoginInputEntry[],
+  settings: readonly UnvalidatedLoginAttribute[],
   report: (problem: Diagnostic, setting: JumpPathSetting) => void,
 ): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
@@ -114,11 +122,14 @@ export function checkOneJumpPath(
  * Checks whether a setting has a value. In source text, any expression other than `null` counts as set. After
  * evaluation, unknown values and empty lists also count as unset.
  */
-const isSet = ({ kind, isFromSource, items }: LoginInput): boolean =>
+const isSet = ({ kind, isFromSource, items }: UnvalidatedLoginValue): boolean =>
   isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
 /** Warns if the settings of a login list the same jump host twice. This is not an error, because it may be intended. */
-export function warnOfRepeatedJumpHosts(settings: readonly LoginInputEntry[], report: Report): void {
+export function warnOfRepeatedJumpHosts(
+  settings: readonly UnvalidatedLoginAttribute[],
+  report: DiagnosticCallback,
+): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
   for (const jumpHosts of [parseProxyJump(set.get("proxy_jump")), listBastions(set.get("bastion"))]) {
     const seen = new Set<string>();
@@ -143,13 +154,13 @@ interface JumpHost {
   readonly range: SourceRange;
 }
 
-function parseProxyJump(jump: LoginInput | undefined): readonly JumpHost[] {
+function parseProxyJump(jump: UnvalidatedLoginValue | undefined): readonly JumpHost[] {
   const words = jump?.text?.split(",") ?? [];
   return words.map((word) => ({ name: word.trim().replace(/^(ssh:\/\/)?(.+@)?/, ""), range: jump!.range }));
 }
 
 /** Returns the jump hosts in a `bastion` list whose address and port are known. */
-const listBastions = (list: LoginInput | undefined): readonly JumpHost[] =>
+const listBastions = (list: UnvalidatedLoginValue | undefined): readonly JumpHost[] =>
   (list?.items ?? []).flatMap(({ entries = [] }) => {
     const [address, port] = ["address", "port"].map(
       (name) => entries.find((entry) => entry.name === name)?.value,

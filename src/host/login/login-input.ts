@@ -9,7 +9,7 @@ import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
 /** A host or login setting to validate, derived from source text or from an evaluated value. */
-export interface LoginInput {
+export interface UnvalidatedLoginValue {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
   /** A description of the input's type for use in messages, such as `a number`. */
   readonly description: string;
@@ -18,17 +18,17 @@ export interface LoginInput {
   /** The content of a string, or the source text of a number. */
   readonly text?: string;
   /** The elements, if the input is a list. */
-  readonly items?: readonly LoginInput[];
+  readonly items?: readonly UnvalidatedLoginValue[];
   /** The attributes, if the input is an object. */
-  readonly entries?: readonly LoginInputEntry[];
+  readonly entries?: readonly UnvalidatedLoginAttribute[];
   readonly range: SourceRange;
 }
 
-export interface LoginInputEntry {
+export interface UnvalidatedLoginAttribute {
   /** The name of the attribute, or undefined if the name is not a literal. */
   readonly name: string | undefined;
   readonly nameRange: SourceRange;
-  readonly value: LoginInput;
+  readonly value: UnvalidatedLoginValue;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface LoginInputEntry {
  *
  * @param range the range of the whole expression. It is also used for nested values, whose locations are unknown.
  */
-export function loginInputFromValue(marked: Value, range: SourceRange): LoginInput {
+export function loginInputFromValue(marked: Value, range: SourceRange): UnvalidatedLoginValue {
   const value = unmark(marked);
   const { data, type } = value;
   const name = friendlyTypeName(type);

@@ -76,7 +76,7 @@ const isSet = (value: Plain): boolean => value !== null && !(Array.isArray(value
 const isUnknownPlain = (value: Plain): boolean => value instanceof Unknown;
 
 /** Reads the settings that apply to both the target host and jump hosts. */
-const readCommonSettings = (settings: Settings) => ({
+const readCommonSettings = (settings: LoginSettingsByName) => ({
   port: getNumber(settings, "port"),
   user: getString(settings, "user"),
   privateKey: getString(settings, "private_key"),
@@ -98,7 +98,7 @@ const readCommonSettings = (settings: Settings) => ({
 });
 
 /** Returns the settings of each jump host, merged with its secrets from keys such as `bastion/0/password`. */
-function listBastionSettings(settings: Settings): readonly Settings[] {
+function listBastionSettings(settings: LoginSettingsByName): readonly LoginSettingsByName[] {
   const blocks = settings.get("bastion");
   if (!Array.isArray(blocks)) return [];
   return blocks.map((block: Plain, index) => {
@@ -109,7 +109,7 @@ function listBastionSettings(settings: Settings): readonly Settings[] {
   });
 }
 
-function toBastion(settings: Settings): Bastion {
+function toBastion(settings: LoginSettingsByName): Bastion {
   const entries = Object.entries({
     address: getString(settings, "address")!,
     ...readCommonSettings(settings),
@@ -125,19 +125,19 @@ const formatHostLabel = (address: string, port = 22): string => {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 };
 
-type Settings = ReadonlyMap<string, Plain>;
+type LoginSettingsByName = ReadonlyMap<string, Plain>;
 
-const getString = (settings: Settings, name: string): string | undefined => {
+const getString = (settings: LoginSettingsByName, name: string): string | undefined => {
   const value = settings.get(name);
   return typeof value === "string" ? value : undefined;
 };
 
-const getNumber = (settings: Settings, name: string): number | undefined => {
+const getNumber = (settings: LoginSettingsByName, name: string): number | undefined => {
   const value = settings.get(name);
   return typeof value === "number" ? value : undefined;
 };
 
-const getBoolean = (settings: Settings, name: string): boolean | undefined => {
+const getBoolean = (settings: LoginSettingsByName, name: string): boolean | undefined => {
   const value = settings.get(name);
   return typeof value === "boolean" ? value : undefined;
 };

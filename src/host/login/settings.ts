@@ -1,6 +1,6 @@
 /** @module Groups the names of login settings by where they are allowed and whether they may be stored. */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -57,7 +57,7 @@ export function checkSshSetting(
   range: SourceRange,
   allowed: readonly string[],
   blockDescription: string,
-  report: Report,
+  report: DiagnosticCallback,
 ): boolean {
   if (allowed.includes(name)) return true;
   report(

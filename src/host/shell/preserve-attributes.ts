@@ -4,7 +4,7 @@
 import cloneFileLibrary from "./clone-file.sh";
 import preserveLibrary from "./preserve-attributes.sh";
 import printXattrsLibrary from "./print-xattrs.sh";
-import type { PutRequest } from "./put-request.ts";
+import type { PutFileRequest } from "./put-request.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 
 /**
@@ -35,7 +35,7 @@ if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
  * use it to read a file with a mode such as 0640. The ACL is kept if the user also owns the new file. Run it after
  * chown and before chmod.
  */
-export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
+export function dropInheritedAcl({ mode, owner }: PutFileRequest): Script {
   if (owner === undefined || mode === undefined || (mode & 0o070) === 0 || (mode & 0o004) !== 0)
     return raw("");
   return script`if c3x_is_trusted "$c3x_owner"; then user=\${c3x_writer_uid#'*'}; else user=$c3x_owner; fi
@@ -56,7 +56,7 @@ export const copyAclToBackup = (args: Script): Script =>
  * Returns a script that verifies the temporary file's mode. It also verifies that the old file's owner and group were
  * preserved, unless new ones were requested.
  */
-export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
+export function verifyModeAndOwner({ mode, owner, group }: PutFileRequest): Script {
   const expectSame = (property: string, actual: string, expected: string) =>
     raw(
       `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${property} "The new file has ${actual} instead of ${expected}"`,

@@ -10,20 +10,20 @@
 import { posix } from "node:path";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import type { PutRequest } from "./put-request.ts";
+import type { PutFileRequest } from "./put-request.ts";
 import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
 import { enterParent } from "./walk/safe-walk.ts";
 
-export interface NewFile extends Omit<PutRequest, "validate"> {
+export interface FileToCreate extends Omit<PutFileRequest, "validate"> {
   readonly content: Buffer;
   /** A shell command that writes the content to standard output. */
   readonly source: Script;
 }
 
 /** A new file together with the shell identifiers that the script uses for it. */
-interface ScriptFile extends NewFile {
+interface FileWithShellVariables extends FileToCreate {
   /** The name of the shell function that runs `source`. */
   readonly print: Script;
   /** The name of the shell variable that holds the temporary path. `target` is the variable for the final path. */
@@ -37,14 +37,14 @@ interface ScriptFile extends NewFile {
  *
  * @param run the identifier of the current run, which is used in temporary file names
  */
-export function putNewScript(files: readonly NewFile[], run: string): Script {
+export function putNewScript(files: readonly FileToCreate[], run: string): Script {
   const named = files.map((file, i) => ({
     ...file,
     print: raw(`content${i}`),
     temporary: raw(`temp${i}`),
     target: raw(`target${i}`),
   }));
-  const putSingleFile = (file: ScriptFile, i: number) =>
+  const putSingleFile = (file: FileWithShellVariables, i: number) =>
     script`[ \${#placed} -gt ${i} ] || { (${putCommands(file, file.print, run)}) || exit; printf .; }`;
   return script`${putFunctions}
 ${lines(named.map(({ print, source }) => script`${print}() { ${source}; }`))}
@@ -66,7 +66,7 @@ ${lines(named.map(putSingleFile))}`;
  *
  * SIGXFSZ is trapped because the shell itself writes the files.
  */
-function putAllAtOnce(files: readonly ScriptFile[], run: string): Script {
+function putAllAtOnce(files: readonly FileWithShellVariables[], run: string): Script {
   // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
   if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
   const directories = groupBy(files, ({ path }) => posix.dirname(removeExtraSlashes(path)));
@@ -90,10 +90,10 @@ ${lines(files.map(({ temporary, target }) => script`rename "$${temporary}" "$${t
 trap - EXIT`;
 }
 
-const isPrivate = ({ mode = newFileMode }: ScriptFile): boolean => (mode & 0o004) === 0;
+const isPrivate = ({ mode = newFileMode }: FileWithShellVariables): boolean => (mode & 0o004) === 0;
 
 /** Creates empty temporary files, and exits if a default ACL lets other users open them. See `private-file.sh`. */
-const createPrivate = (files: readonly ScriptFile[]): Script =>
+const createPrivate = (files: readonly FileWithShellVariables[]): Script =>
   files.length === 0
     ? raw("")
     : script`for file in ${listTemporaryPaths(files)}; do true >"$file" || exit; done
@@ -103,8 +103,8 @@ for bits in $(c3x_exec_stat "$c3x_f_perms" ${listTemporaryPaths(files)} || echo 
  * Sets the path variables for files in one directory. Absolute paths are safe because only trusted users can modify
  * them.
  */
-function assignPaths(files: readonly ScriptFile[], run: string): Script {
-  const variables = ({ path, temporary, target }: ScriptFile) =>
+function assignPaths(files: readonly FileWithShellVariables[], run: string): Script {
+  const variables = ({ path, temporary, target }: FileWithShellVariables) =>
     script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(removeExtraSlashes(path))}`;
   return script`${enterParent(files[0]!.path, false)}
 [ -z "$c3x_shared" ] || exit
@@ -112,10 +112,10 @@ ${sweep(files.map(({ path }) => path))}
 ${lines(files.map(variables))}`;
 }
 
-const listTemporaryPaths = (files: readonly ScriptFile[]): Script =>
+const listTemporaryPaths = (files: readonly FileWithShellVariables[]): Script =>
   raw(files.map(({ temporary }) => `"$${temporary.text}"`).join(" "));
 
-const formatOwner = ({ owner = "", group }: ScriptFile): string =>
+const formatOwner = ({ owner = "", group }: FileWithShellVariables): string =>
   group === undefined ? owner : `${owner}:${group}`;
 
 /**
@@ -124,8 +124,8 @@ const formatOwner = ({ owner = "", group }: ScriptFile): string =>
  */
 const forEachValue = (
   tool: string,
-  files: readonly ScriptFile[],
-  valueFor: (file: ScriptFile) => string,
+  files: readonly FileWithShellVariables[],
+  valueFor: (file: FileWithShellVariables) => string,
 ): Script =>
   lines(
     [...groupBy(files, valueFor)]

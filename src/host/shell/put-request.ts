@@ -4,7 +4,7 @@
  */
 
 /** The options for writing a file on a host. The content is passed separately. */
-export interface PutRequest {
+export interface PutFileRequest {
   /** The absolute path of the file on the host. */
   readonly path: string;
   /** The permission bits. By default, an existing file keeps its mode and a new file has mode 0644. */

@@ -14,7 +14,7 @@ import {
   verifyModeAndOwner,
 } from "./preserve-attributes.ts";
 import privateFileLibrary from "./private-file.sh";
-import type { PutRequest } from "./put-request.ts";
+import type { PutFileRequest } from "./put-request.ts";
 import { renameOver } from "./rename-over.ts";
 import renameTemporary from "./rename-temporary.sh";
 import type { Script } from "./script.ts";
@@ -54,7 +54,7 @@ export const putScript: typeof putCommands = (request, source, run) =>
  * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putCommands(
-  request: PutRequest & { readonly content: ExpectedContent },
+  request: PutFileRequest & { readonly content: ExpectedContent },
   source: Script,
   run: string,
 ): Script {
@@ -73,7 +73,7 @@ sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or o
  *
  * @param produce a script that writes the content to the path `$held`. If it fails, the old file is left unchanged.
  */
-export const produceFile = (request: PutRequest, produce: Script): Script =>
+export const produceFile = (request: PutFileRequest, produce: Script): Script =>
   script`(${putFunctions}${replaceFile(
     request,
     script`${writeTemporary(raw(":"), temporaryName(request.path), request)}
@@ -86,7 +86,7 @@ export const produceFile = (request: PutRequest, produce: Script): Script =>
  *
  * @param fill a script that creates and fills the temporary file with {@link writeTemporary}
  */
-function replaceFile(request: PutRequest, fill: Script): Script {
+function replaceFile(request: PutFileRequest, fill: Script): Script {
   const { path, mode, owner, group, follow, parents, validate, backup, inPlace = false } = request;
   return script`
 old="" old_mode="" old_owner="" like_mode="" like_owner="" temp=
@@ -146,7 +146,7 @@ const refuseInPlace = raw(
 const writeTemporary = (
   source: Script,
   temporary: Script,
-  { mode }: PutRequest,
+  { mode }: PutFileRequest,
 ): Script => script`temp=./${temporary}
 set -C
 exec 4>"$temp" || { temp=; exit 1; }
@@ -226,7 +226,7 @@ const restoreSetIdBits = raw('case $old_mode in [2467]???) chmod -- "$old_mode" 
  * Overwrites an existing file in place, or runs `rename` if it does not exist. The owner and mode change only if
  * requested.
  */
-function overwriteOrRename({ mode, owner, group }: PutRequest, rename: Script): Script {
+function overwriteOrRename({ mode, owner, group }: PutFileRequest, rename: Script): Script {
   const chown =
     owner === undefined && group === undefined
       ? raw("")

@@ -2,7 +2,7 @@
  * @module Helpers for asynchronous work in sessions and transports: deferred promises, timer delays and reference counts.
  */
 
-export interface Deferred<T> {
+export interface DeferredPromise<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;
   reject(reason: unknown): void;
@@ -12,7 +12,7 @@ export interface Deferred<T> {
  * Replaces `Promise.withResolvers`, which Node 20 lacks. An unhandled rejection of the promise does not crash the
  * process.
  */
-export function deferred<T>(): Deferred<T> {
+export function deferred<T>(): DeferredPromise<T> {
   let resolve!: (value: T) => void;
   let reject!: (reason: unknown) => void;
   const promise = new Promise<T>((yes, no) => {
@@ -32,7 +32,7 @@ export function toTimerDelay(seconds: number): number {
 }
 
 /** A shared resource that is released when its last user is done. */
-export interface RefCounted {
+export interface RefCountedResource {
   users: number;
 }
 
@@ -41,7 +41,7 @@ export interface RefCounted {
  * @param end called when the last reference is released
  * @returns a function that releases the reference and is safe to call more than once
  */
-export function retain(shared: RefCounted, end: () => void): () => void {
+export function retain(shared: RefCountedResource, end: () => void): () => void {
   shared.users++;
   let held = true;
   return () => {

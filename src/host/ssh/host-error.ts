@@ -101,7 +101,7 @@ export class PipelineAbortedError extends HostError {
 }
 
 /** The error for a key file that is encrypted or contains only a public key. The SSH agent may still have the key. */
-export class LockedKeyError extends HostError {}
+export class UnusableKeyFileError extends HostError {}
 
 /** The advice in errors about a host that has stopped responding. */
 export const unresponsiveHostAdvice =

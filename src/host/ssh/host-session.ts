@@ -7,18 +7,18 @@ import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
-import { createRenewableLink, createServerState, type SharedServerState } from "./login/renewable-link.ts";
+import { createRenewableLink, createServerState, type SharedSshdState } from "./login/renewable-link.ts";
 import { createReadBudget } from "./read-budget.ts";
-import type { CommandResult, RunRequest, Session } from "./session.ts";
+import type { CommandResult, RunCommandRequest, Session } from "./session.ts";
 import { createRunId } from "./shell/operation-mark.ts";
 import { createOrphanTracker } from "./shell/orphan-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand } from "./shell/run-command.ts";
-import type { Environment } from "./shell/shell-lines.ts";
+import type { ShellEnvironmentSetup } from "./shell/shell-lines.ts";
 import type { Transport } from "./transport/transport.ts";
 
 /** Aborts a running request with an error. */
-type AbortRequest = (error: HostError) => void;
+type RequestAborter = (error: HostError) => void;
 
 /**
  * The default limit on the total time spent reading from one host. It resets after a change to the host. A longer
@@ -65,11 +65,11 @@ export function createHostSession(
   transport: Transport,
   run: string = createRunId(),
   reading?: number,
-  server: SharedServerState = createServerState(),
+  server: SharedSshdState = createServerState(),
 ): HostSession {
   const counters = { flushes: 0, requests: 0, channels: 0 };
   /** The abort functions of the running commands. */
-  const running = new Set<AbortRequest>();
+  const running = new Set<RequestAborter>();
   let closed = false;
   /** The number of requests that have not completed yet. */
   let pendingRequests = 0;
@@ -124,15 +124,15 @@ export function createHostSession(
   };
 
   const runOnOwnChannel = async (
-    request: RunRequest,
-    environment: Environment,
-    onClose?: (close: AbortRequest) => void,
+    request: RunCommandRequest,
+    environment: ShellEnvironmentSetup,
+    onClose?: (close: RequestAborter) => void,
   ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
     const { openTemporary } = await link.channels();
-    let end: AbortRequest | undefined;
-    const began = (close: AbortRequest): void => {
+    let end: RequestAborter | undefined;
+    const began = (close: RequestAborter): void => {
       end = close;
       running.add(close);
       onClose?.(close);
@@ -154,10 +154,13 @@ export function createHostSession(
   /**
    * Runs a read-only command on a separate channel, and gives up when the host's total time limit for reads is reached.
    */
-  const readWithinBudget = async (request: RunRequest, environment: Environment): Promise<CommandResult> => {
+  const readWithinBudget = async (
+    request: RunCommandRequest,
+    environment: ShellEnvironmentSetup,
+  ): Promise<CommandResult> => {
     assertReadTimeLeft();
     const late = deferred<never>();
-    let close: AbortRequest | undefined;
+    let close: RequestAborter | undefined;
     time.begin();
     const timer = setTimeout(() => {
       time.exhaust();

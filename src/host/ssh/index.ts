@@ -9,17 +9,17 @@ export type { Bastion, Login } from "./login/login.ts";
 export type { LoginWarning } from "./transport/transport.ts";
 export { type PartialLogin, resolveLogin } from "./login/resolve-login.ts";
 export type {
-  SessionAccess,
-  NewFilePut,
-  CommandOwner,
-  RunRequest,
+  SessionLoginControl,
+  NewFileUploadRequest,
+  CommandOwnerProject,
+  RunCommandRequest,
   Session,
   SessionPool,
   StreamedContent,
-  LogOptions,
+  RequestLogOptions,
 } from "./session.ts";
 export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
-export type { ResponseEvent, RequestEvent, HostEvent, Tracing } from "./trace/host-event.ts";
+export type { ResponseEvent, RequestEvent, HostEvent, HostTracingOptions } from "./trace/host-event.ts";
 export { createRedactor } from "./trace/redactor.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";

@@ -3,7 +3,7 @@
  * a timeout per query would not bound the delay that a slow host can cause.
  */
 
-export interface ReadBudget {
+export interface ReadTimeBudget {
   /** Records the start of a query. Each call must be matched by a call to {@link end}. */
   begin(): void;
   end(): void;
@@ -24,7 +24,7 @@ export interface ReadBudget {
  * Creates a read budget. Time only counts while a query is pending, and overlapping queries count once.
  * @param limit the budget for one phase in milliseconds
  */
-export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadBudget {
+export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadTimeBudget {
   let spent = 0;
   let waiting = 0;
   let since = 0;

@@ -6,11 +6,11 @@ import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-p
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
-import { createServerState, type SharedServerState } from "./login/renewable-link.ts";
+import { createServerState, type SharedSshdState } from "./login/renewable-link.ts";
 import { withRefusalAdvice } from "./refusal-advice.ts";
 import type { SessionPool } from "./session.ts";
 import { createRunId } from "./shell/operation-mark.ts";
-import { type HostEvent, mapEventStrings, type Tracing } from "./trace/host-event.ts";
+import { type HostEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
 import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";
 import { tracedTransport } from "./trace/traced-transport.ts";
@@ -40,7 +40,7 @@ export interface SessionPoolOptions {
   /** Receives each distinct warning about a login once. */
   warn?(warning: LoginWarning): void;
   /** Receives connection and request events with secrets masked. If it is unset, no events are collected. */
-  readonly tracing?: Tracing;
+  readonly tracing?: HostTracingOptions;
 }
 
 /**
@@ -81,7 +81,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
     const session = createTraced(login);
     return refusalAdvice === undefined ? session : withRefusalAdvice(session, refusalAdvice);
   };
-  const servers = new Map<string, SharedServerState>();
+  const servers = new Map<string, SharedSshdState>();
   const getServerState = ({
     address,
     port,
@@ -89,7 +89,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
     proxyJump,
     proxyCommand,
     sshConfigFile,
-  }: Login): SharedServerState => {
+  }: Login): SharedSshdState => {
     const jumpHosts = bastions.map((jumpHost) => [jumpHost.address, jumpHost.port]);
     const key = JSON.stringify([address, port, jumpHosts, proxyJump, proxyCommand, sshConfigFile]);
     if (!servers.has(key)) servers.set(key, createServerState());
@@ -125,7 +125,11 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
 }
 
 /** Wraps a tracer so that secrets are removed from all events, regardless of their source. */
-function createRedactingTracer({ report, nameOf = () => undefined, hidesCommands = false }: Tracing) {
+function createRedactingTracer({
+  report,
+  nameOf = () => undefined,
+  hidesCommands = false,
+}: HostTracingOptions) {
   const { add, conceal, hasShortSecret: hasShort } = createRedactor();
   // The hash of a short secret can be reversed by brute force, and machine IDs are confidential (machine-id(5)).
   const hide = (text: string, isCut?: boolean): string =>

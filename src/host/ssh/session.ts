@@ -1,7 +1,7 @@
 /** @module Defines the interface through which all other layers access hosts, independently of the transport. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import type { PutRequest } from "../shell/put-request.ts";
+import type { PutFileRequest } from "../shell/put-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
@@ -27,7 +27,7 @@ export interface CommandResult {
 export const maxResponseBytes = 16 * 1024 * 1024;
 
 /** Controls how a request and its response appear in the log. By default, both are logged in full. */
-export interface LogOptions {
+export interface RequestLogOptions {
   /** A description of the request, such as `run the command`. */
   readonly purpose?: string;
   /** The text to log instead of the script, with secrets removed. */
@@ -37,7 +37,7 @@ export interface LogOptions {
 }
 
 /** A request to run a user's command, or a long-running built-in script, on a separate channel. */
-export interface RunRequest {
+export interface RunCommandRequest {
   /** The script for `/bin/sh`. It is sent over standard input and never appears in a process argument. */
   readonly script: string;
   /** The command's standard input. If it is unset, the input is empty. */
@@ -71,11 +71,11 @@ export interface RunRequest {
    * Defaults to false.
    */
   readonly reads?: boolean;
-  readonly written?: LogOptions;
+  readonly written?: RequestLogOptions;
 }
 
 /** Whether a running command was started by this project or by another one. */
-export type CommandOwner = "ours" | "others";
+export type CommandOwnerProject = "ours" | "others";
 
 /** File content that is streamed to the host, so that it can be larger than the available memory. */
 export interface StreamedContent {
@@ -88,7 +88,7 @@ export interface StreamedContent {
 }
 
 /** A request to write a whole file atomically. */
-export interface FilePut extends PutRequest {
+export interface FileUploadRequest extends PutFileRequest {
   readonly content: Buffer | StreamedContent;
   /**
    * The position of this write in a sequence of pipelined requests (see {@link Session.mutate}). Only small files without
@@ -96,15 +96,15 @@ export interface FilePut extends PutRequest {
    */
   readonly link?: PipelineSlot;
   /** The log options for the validation command. File content is never logged. */
-  readonly written?: LogOptions;
+  readonly written?: RequestLogOptions;
 }
 
 /** A request to write a file that is not expected to exist yet. The content must be small enough to be sent inline. */
-export interface NewFilePut extends Omit<PutRequest, "validate"> {
+export interface NewFileUploadRequest extends Omit<PutFileRequest, "validate"> {
   readonly content: Buffer;
 }
 
-export interface PutResult {
+export interface FileUploadResult {
   /** The number of files that were written, counted from the start of the list. */
   readonly placed: number;
   /**
@@ -128,27 +128,27 @@ export interface Session {
    * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the read budget
    *   is exhausted
    */
-  query(script: Script, written?: LogOptions, maxBytes?: number): Promise<CommandResult>;
+  query(script: Script, written?: RequestLogOptions, maxBytes?: number): Promise<CommandResult>;
   /**
    * Runs a built-in script that changes the host, in the same environment as {@link query}. The script is never
    * deduplicated, and later requests run after it.
    * @param link a pipeline position. The script then only runs if all earlier requests in the pipeline have succeeded.
    * @throws HostError in the same cases as {@link query}, or PipelineAbortedError if the script was skipped
    */
-  mutate(script: Script, written?: LogOptions, link?: PipelineSlot): Promise<CommandResult>;
+  mutate(script: Script, written?: RequestLogOptions, link?: PipelineSlot): Promise<CommandResult>;
   /**
    * Runs a command on a separate channel.
    * @throws HostError in the same cases as {@link query}, or with code `timeout` if the command exceeds its timeout
    */
-  run(request: RunRequest): Promise<CommandResult>;
+  run(request: RunCommandRequest): Promise<CommandResult>;
   /**
    * Checks whether an orphaned command for one of the requests is still running on the host, and returns its owner. A
    * command is orphaned if an earlier run started it or if this run lost its connection. For shared work, commands of
-   * other projects count too. Commands are matched by {@link RunRequest.work}, and are only found on hosts with
+   * other projects count too. Commands are matched by {@link RunCommandRequest.work}, and are only found on hosts with
    * `/proc`.
    * @throws HostError in the same cases as {@link query}
    */
-  findOrphanedCommand(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
+  findOrphanedCommand(requests: readonly RunCommandRequest[]): Promise<CommandOwnerProject | undefined>;
   /**
    * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
    * sets the owner and mode, and renames it over the target.
@@ -157,20 +157,20 @@ export interface Session {
    * @throws HostError in the same cases as {@link query}, with code `write` if the write fails (full disk, read-only file
    *   system, missing permission), or with code `invalid` if validation fails
    */
-  put(request: FilePut, onQueued?: () => void): Promise<void>;
+  put(request: FileUploadRequest, onQueued?: () => void): Promise<void>;
   /**
    * Writes several new files in order and stops at the first failure. It needs one request and fewer processes than
    * repeated calls to {@link put}.
    * @param link a pipeline position, as for {@link mutate}
    * @throws HostError in the same cases as {@link mutate}, or with code `write` if the script was killed on the host
    */
-  putNew(files: readonly NewFilePut[], link?: PipelineSlot): Promise<PutResult>;
+  putNew(files: readonly NewFileUploadRequest[], link?: PipelineSlot): Promise<FileUploadResult>;
   /**
    * Closes the connection and clears any cached login failure, for example after a reboot. Pending requests fail with
    * code `closed`, and the next request reconnects.
    */
   reset(): Promise<void>;
-  readonly access: SessionAccess;
+  readonly access: SessionLoginControl;
   /** Counters for benchmarks and `-v`. */
   readonly counters: SessionCounters;
 }
@@ -179,7 +179,7 @@ export interface Session {
  * Inspects and renews the login of a session. Changes to the user's groups, login shell or sshd settings only take
  * effect at a new login.
  */
-export interface SessionAccess {
+export interface SessionLoginControl {
   /** Returns the details of the current login, or undefined before the first connection and for the local transport. */
   current(): AuthenticatedLogin | undefined;
   /** Checks whether `user` is the session's login user or become user. */
@@ -193,7 +193,7 @@ export interface SessionAccess {
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
   /** Returns all of the run's sessions that have logged in to the same sshd, including this one. */
-  all(): readonly SessionAccess[];
+  all(): readonly SessionLoginControl[];
 }
 
 export interface SessionCounters {

@@ -10,21 +10,21 @@ import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
 import { formatPath, isWithinPath } from "../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { Type } from "../../values/type.ts";
-import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../values/walk.ts";
 import type { Expression, FunctionCall } from "../hcl/tree.ts";
 import { describeRangeError, dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 import {
   type EagerFunction,
   type FunctionError,
+  type FunctionParameter,
   functionError,
   isFunctionError,
   type LazyFunction,
-  type Parameter,
 } from "./function-definition.ts";
 
 /** An evaluated argument and its source range. */
-interface Argument {
+interface EvaluatedArgument {
   readonly value: Value;
   readonly range: SourceRange;
 }
@@ -72,16 +72,16 @@ function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Eva
   return isFunctionError(result) ? reportFunctionError(result, [], call.name, call, evaluator) : result;
 }
 
-type Arguments = { readonly args: readonly Argument[] } | { readonly unknown: Value };
+type ExpandedArguments = { readonly args: readonly EvaluatedArgument[] } | { readonly unknown: Value };
 
 /**
  * Evaluates the arguments of a call, and expands the last one if `...` follows it. Returns `unknown` if that argument
  * cannot be expanded.
  */
-function evaluateArguments(call: FunctionCall, evaluator: Evaluator): Arguments {
+function evaluateArguments(call: FunctionCall, evaluator: Evaluator): ExpandedArguments {
   const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
   const args = fixedArgs.map(
-    (expression): Argument => ({ value: evaluator.evaluate(expression), range: expression }),
+    (expression): EvaluatedArgument => ({ value: evaluator.evaluate(expression), range: expression }),
   );
   if (!call.expandFinal) return { args };
   const expanded = expandFinal(call.args.at(-1)!, evaluator);
@@ -89,10 +89,10 @@ function evaluateArguments(call: FunctionCall, evaluator: Evaluator): Arguments 
 }
 
 /** Expands `expression...` into one argument per element. Each element inherits the marks of the collection. */
-function expandFinal(expression: Expression, evaluator: Evaluator): Arguments {
+function expandFinal(expression: Expression, evaluator: Evaluator): ExpandedArguments {
   const value = evaluator.evaluate(expression);
   const { type, data } = value;
-  const invalid = (problem: string): Arguments => {
+  const invalid = (problem: string): ExpandedArguments => {
     const detail = `The expanding argument (indicated by ...) must ${problem}.`;
     return {
       unknown: reportFailure(
@@ -142,7 +142,7 @@ function checkArgumentCount(
   return true;
 }
 
-function getParameter(definition: EagerFunction, index: number): Parameter {
+function getParameter(definition: EagerFunction, index: number): FunctionParameter {
   return definition.params[index] ?? definition.variadic!;
 }
 
@@ -152,7 +152,7 @@ function getParameter(definition: EagerFunction, index: number): Parameter {
  */
 function convertArguments(
   definition: EagerFunction,
-  args: readonly Argument[],
+  args: readonly EvaluatedArgument[],
   name: string,
   evaluator: Evaluator,
 ): readonly Value[] | undefined {
@@ -186,11 +186,11 @@ function withPath(error: string, path: string): string {
 function callAndPropagateMarks(
   definition: EagerFunction,
   values: readonly Value[],
-  args: readonly Argument[],
+  args: readonly EvaluatedArgument[],
   call: FunctionCall,
   evaluator: Evaluator,
 ): Value {
-  const marks = new Set<Mark>();
+  const marks = new Set<ValueMark>();
   let mayQuoteMarked = evaluator.secret;
   const plain = values.map((value, i) => {
     const { allowMarked, neverQuoted = [] } = getParameter(definition, i);
@@ -262,7 +262,7 @@ function isPrimitive(type: Type): boolean {
 
 function reportFunctionError(
   { error, argument }: FunctionError,
-  args: readonly Argument[],
+  args: readonly EvaluatedArgument[],
   name: string,
   call: FunctionCall,
   evaluator: Evaluator,

@@ -6,12 +6,12 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { boolType, type Type, typeEquals } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
-import { type Data, isUnknown, Unknown, type Value } from "../../values/value.ts";
-import type { Conditional } from "../hcl/tree.ts";
+import { isUnknown, Unknown, type Value, type ValuePayload } from "../../values/value.ts";
+import type { ConditionalExpressionNode } from "../hcl/tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";
 
-export function evaluateConditional(expression: Conditional, evaluator: Evaluator): Value {
+export function evaluateConditional(expression: ConditionalExpressionNode, evaluator: Evaluator): Value {
   return selectBranch(
     evaluator,
     expression,
@@ -99,7 +99,7 @@ function resultForUnknownCondition(type: Type, then: Value, otherwise: Value): V
  * Checks whether two branch values are both null or are equal numbers. OpenTofu compares no other values when the
  * condition is unknown.
  */
-function isSame(a: Data, b: Data): boolean {
+function isSame(a: ValuePayload, b: ValuePayload): boolean {
   return a === null ? b === null : a instanceof BigFloat && b instanceof BigFloat && a.equals(b);
 }
 

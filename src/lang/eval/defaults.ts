@@ -11,15 +11,15 @@ import { isElements, isEntries } from "../../values/walk.ts";
  * The defaults that `optional(type, default)` declares in a type constraint, at any depth. Different properties are set
  * for objects, collections and tuples.
  */
-export interface Defaults {
+export interface OptionalAttributeDefaults {
   /** The default value of each optional attribute of an object type. */
   readonly values?: ReadonlyMap<string, Value>;
   /** The defaults that are nested in the attribute types of an object type. */
-  readonly attributes?: ReadonlyMap<string, Defaults>;
+  readonly attributes?: ReadonlyMap<string, OptionalAttributeDefaults>;
   /** The defaults that are nested in the element type of a list, set or map. */
-  readonly element?: Defaults;
+  readonly element?: OptionalAttributeDefaults;
   /** The defaults that are nested in the element types of a tuple, by index. */
-  readonly elements?: ReadonlyMap<number, Defaults>;
+  readonly elements?: ReadonlyMap<number, OptionalAttributeDefaults>;
 }
 
 /**
@@ -28,7 +28,7 @@ export interface Defaults {
  *
  * The caller must convert the result to the constraint's type afterwards.
  */
-export function applyDefaults(value: Value, defaults: Defaults | undefined): Value {
+export function applyDefaults(value: Value, defaults: OptionalAttributeDefaults | undefined): Value {
   if (defaults === undefined || value.data === null || isUnknown(value)) return value;
   if (defaults.values !== undefined || defaults.attributes !== undefined)
     return applyObjectDefaults(value, defaults);
@@ -47,7 +47,7 @@ export function applyDefaults(value: Value, defaults: Defaults | undefined): Val
   return type.kind === "map" ? rebuildMap(filled, value) : withMarks(objectValue(filled), value);
 }
 
-function applyObjectDefaults(value: Value, defaults: Defaults): Value {
+function applyObjectDefaults(value: Value, defaults: OptionalAttributeDefaults): Value {
   if (!isEntries(value.data)) return value;
   const filled = new Map(value.data);
   for (const [name, defaultValue] of defaults.values ?? []) {

@@ -2,26 +2,26 @@
 import { valuesEqual } from "../../values/equal.ts";
 import { marksDeep } from "../../values/marks.ts";
 import { hasDynamic, type Type, typeEquals } from "../../values/type.ts";
-import { type Mark, Unknown, type Value } from "../../values/value.ts";
+import { Unknown, type Value, type ValueMark } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 
 /** The result of comparing two values. */
-export interface Equality {
+export interface EqualityResult {
   /** Whether the values are equal, or undefined if the result depends on an unknown value. */
   readonly equal: boolean | undefined;
   /** The sensitive and ephemeral marks of both operands, including the marks of nested values. */
-  readonly marks: ReadonlySet<Mark>;
+  readonly marks: ReadonlySet<ValueMark>;
 }
 
 /**
  * Compares two values as `==` does. Values of different types, such as `1` and `"1"`, are not equal, but all nulls are
  * equal.
  */
-export function equalValues(a: Value, b: Value): Equality {
+export function equalValues(a: Value, b: Value): EqualityResult {
   return { equal: compare(a, b), marks: union(marksDeep(a), marksDeep(b)) };
 }
 
-function union(a: ReadonlySet<Mark>, b: ReadonlySet<Mark>): ReadonlySet<Mark> {
+function union(a: ReadonlySet<ValueMark>, b: ReadonlySet<ValueMark>): ReadonlySet<ValueMark> {
   return b.size === 0 ? a : new Set([...a, ...b]);
 }
 

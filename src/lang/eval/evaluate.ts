@@ -31,7 +31,7 @@ export function evaluate(expression: Expression, scope: Scope): EvaluationResult
 }
 
 /** Counts the loop iterations of one expression, so that nested `for` expressions cannot exhaust the memory. */
-interface ItemCounter {
+interface LoopIterationCounter {
   items: number;
 }
 
@@ -39,7 +39,7 @@ function evaluateWithDiagnostics(
   expression: Expression,
   scope: Scope,
   secret: boolean,
-  counter: ItemCounter,
+  counter: LoopIterationCounter,
 ): EvaluationResult {
   const diagnostics: Diagnostic[] = [];
   const evaluator = createEvaluator(scope, diagnostics, secret, counter);
@@ -74,7 +74,7 @@ function createEvaluator(
   scope: Scope,
   diagnostics: Diagnostic[],
   secret: boolean,
-  counter: ItemCounter,
+  counter: LoopIterationCounter,
 ): Evaluator {
   const evaluator: Evaluator = {
     scope,

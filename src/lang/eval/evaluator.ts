@@ -3,12 +3,12 @@
  * evaluate subexpressions and report errors.
  */
 
-import type { Report } from "../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
-import { type Mark, unknownValue, type Value } from "../../values/value.ts";
+import { unknownValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { Expression } from "../hcl/tree.ts";
 import type { EvaluationResult } from "./function-definition.ts";
 import type { Scope } from "./scope.ts";
@@ -17,7 +17,7 @@ import type { Scope } from "./scope.ts";
 export interface Evaluator {
   readonly scope: Scope;
   readonly evaluate: (expression: Expression) => Value;
-  readonly report: Report;
+  readonly report: DiagnosticCallback;
   /**
    * Whether evaluation is inside a `for` expression or splat over a sensitive value. The elements of such a value are
    * not marked individually, but diagnostics must still not quote them.
@@ -64,7 +64,7 @@ export function reportFailure(
 
 /** Returns `value` with the sensitive and ephemeral marks of all `sources`. */
 export function withMarksOf(value: Value, ...sources: readonly Value[]): Value {
-  const marks = new Set<Mark>();
+  const marks = new Set<ValueMark>();
   for (const source of sources) for (const mark of source.marks ?? []) marks.add(mark);
   return withMarks(value, marks);
 }

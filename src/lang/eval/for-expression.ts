@@ -7,19 +7,19 @@ import { boolType, stringType } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import {
   isUnknown,
-  type Mark,
   numberValue,
   objectValue,
   stringValue,
   tupleValue,
   type Value,
+  type ValueMark,
 } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import type { Expression, For } from "../hcl/tree.ts";
+import type { Expression, ForExpression } from "../hcl/tree.ts";
 import { dynamicUnknown, type Evaluator, maximumItems, reportFailure, withMarksOf } from "./evaluator.ts";
 import { createInnerScope } from "./scope.ts";
 
-export function evaluateFor(expression: For, evaluator: Evaluator): Value {
+export function evaluateFor(expression: ForExpression, evaluator: Evaluator): Value {
   const collection = evaluator.evaluate(expression.collection);
   const items = getLoopItems(collection, expression.collection, evaluator);
   if (items === undefined)
@@ -28,7 +28,7 @@ export function evaluateFor(expression: For, evaluator: Evaluator): Value {
     const detail = `An expression can iterate over at most ${maximumItems} items, including those of nested loops.`;
     return reportFailure(evaluator, expression, "too-many-items", "Too many items", detail);
   }
-  const marks = new Set<Mark>(collection.marks);
+  const marks = new Set<ValueMark>(collection.marks);
   const key = expression.key;
   const result =
     key === undefined
@@ -75,11 +75,11 @@ export function bindLoopVariables(
 }
 
 function buildTuple(
-  expression: For,
+  expression: ForExpression,
   collection: Value,
   items: readonly CollectionItem[],
   evaluator: Evaluator,
-  marks: Set<Mark>,
+  marks: Set<ValueMark>,
 ): Value | undefined {
   const values: Value[] = [];
   let known = true;
@@ -95,12 +95,12 @@ function buildTuple(
 }
 
 function buildObject(
-  expression: For,
+  expression: ForExpression,
   keyExpression: Expression,
   collection: Value,
   items: readonly CollectionItem[],
   evaluator: Evaluator,
-  marks: Set<Mark>,
+  marks: Set<ValueMark>,
 ): Value | undefined {
   const groups = new Map<string, Value[]>();
   let known = true;
@@ -134,7 +134,7 @@ function buildObject(
 function isIncluded(
   condition: Expression | undefined,
   evaluator: Evaluator,
-  marks: Set<Mark>,
+  marks: Set<ValueMark>,
 ): boolean | undefined {
   if (condition === undefined) return true;
   const value = evaluator.evaluate(condition);

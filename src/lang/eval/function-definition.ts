@@ -6,7 +6,7 @@ import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 
 /** A parameter of a function in the expression language. */
-export interface Parameter {
+export interface FunctionParameter {
   readonly name: string;
   /** The type that arguments are converted to. */
   readonly type: Type;
@@ -45,9 +45,9 @@ export const isFunctionError = (result: object): result is FunctionError => "err
 /** A function whose arguments are evaluated before it is called. */
 export interface EagerFunction {
   readonly name: string;
-  readonly params: readonly Parameter[];
+  readonly params: readonly FunctionParameter[];
   /** The parameter that receives all arguments after the fixed ones. */
-  readonly variadic?: Parameter;
+  readonly variadic?: FunctionParameter;
   /**
    * The return type, or a function that derives it from arguments that may be unknown. It is used when the result is
    * unknown.

@@ -3,7 +3,7 @@
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
-import { isUnknown, type Mark, objectValue, stringValue, type Value } from "../../values/value.ts";
+import { isUnknown, objectValue, stringValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { Expression, ObjectExpression } from "../hcl/tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 
@@ -13,7 +13,7 @@ import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
  */
 export function evaluateObject(expression: ObjectExpression, evaluator: Evaluator): Value {
   const attributes = new Map<string, Value>();
-  const marks = new Set<Mark>();
+  const marks = new Set<ValueMark>();
   let known = true;
   for (const item of expression.items) {
     const key = evaluateKey(item.key, evaluator);

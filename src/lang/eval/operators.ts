@@ -5,12 +5,12 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { boolType, numberType, type Type } from "../../values/type.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
-import type { Binary, BinaryOperator, Expression, Unary } from "../hcl/tree.ts";
+import type { BinaryExpression, BinaryOperator, Expression, UnaryExpression } from "../hcl/tree.ts";
 import { equalValues } from "./equality.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";
 
-export function evaluateUnary(expression: Unary, evaluator: Evaluator): Value {
+export function evaluateUnary(expression: UnaryExpression, evaluator: Evaluator): Value {
   const type = expression.operator === "!" ? boolType : numberType;
   const operand = convertOperand(
     expression.operand,
@@ -26,7 +26,7 @@ export function evaluateUnary(expression: Unary, evaluator: Evaluator): Value {
   return withMarksOf(data instanceof BigFloat ? numberValue(data.neg()) : boolValue(data !== true), operand);
 }
 
-export function evaluateBinary(expression: Binary, evaluator: Evaluator): Value {
+export function evaluateBinary(expression: BinaryExpression, evaluator: Evaluator): Value {
   const { operator } = expression;
   if (operator === "==" || operator === "!=") return evaluateEquality(expression, evaluator);
   if (operator === "&&" || operator === "||") return evaluateLogic(expression, operator, evaluator);
@@ -66,7 +66,7 @@ export function evaluateBinary(expression: Binary, evaluator: Evaluator): Value 
  * `x != null && x.enabled` is false if `x` is null. As in OpenTofu, a null operand of `&&` counts as false, and a null
  * operand of `||` is an error unless the other operand is true.
  */
-function evaluateLogic(expression: Binary, operator: "&&" | "||", evaluator: Evaluator): Value {
+function evaluateLogic(expression: BinaryExpression, operator: "&&" | "||", evaluator: Evaluator): Value {
   const outcomes = {
     left: evaluator.tryEvaluate(expression.left),
     right: evaluator.tryEvaluate(expression.right),
@@ -98,7 +98,7 @@ function reportAll({ diagnostics }: EvaluationResult, evaluator: Evaluator): voi
   for (const diagnostic of diagnostics) evaluator.report(diagnostic);
 }
 
-function evaluateEquality(expression: Binary, evaluator: Evaluator): Value {
+function evaluateEquality(expression: BinaryExpression, evaluator: Evaluator): Value {
   const left = evaluator.evaluate(expression.left);
   const right = evaluator.evaluate(expression.right);
   const { equal, marks } = equalValues(left, right);

@@ -8,7 +8,7 @@ import type { Expression } from "../hcl/tree.ts";
  * A reference to a name that is defined outside the expression, together with the attributes and keys that follow it,
  * as in `var.a["b"][0]`.
  */
-export interface Reference {
+export interface ExpressionReference {
   readonly root: string;
   /**
    * The attribute names and literal keys up to the first computed key. For `module.a[each.key].b`, this is only `a`.
@@ -27,20 +27,20 @@ export interface Reference {
  * Returns all references in an expression in source order. References inside index keys are included, but the variables
  * of a `for` are not.
  */
-export function findReferences(expression: Expression): readonly Reference[] {
-  const found: Reference[] = [];
+export function findReferences(expression: Expression): readonly ExpressionReference[] {
+  const found: ExpressionReference[] = [];
   visit(expression, noBoundNames, found);
   return found.sort((a, b) => a.range.start - b.range.start);
 }
 
-function visit(expression: Expression, bound: BoundNames, found: Reference[]): void {
+function visit(expression: Expression, bound: BoundNames, found: ExpressionReference[]): void {
   if (expression.kind === "variable" || expression.kind === "attributeAccess" || expression.kind === "index")
     visitTraversal(expression, bound, found);
   else forEachSubexpression(expression, bound, (part, inner) => visit(part, inner, found));
 }
 
 /** Records the reference for a chain of attribute and index accesses, and any references inside its keys. */
-function visitTraversal(expression: Expression, bound: BoundNames, found: Reference[]): void {
+function visitTraversal(expression: Expression, bound: BoundNames, found: ExpressionReference[]): void {
   const steps: { readonly step: PathStep | undefined; readonly end: number }[] = [];
   let base = expression;
   while (base.kind === "attributeAccess" || base.kind === "index") {

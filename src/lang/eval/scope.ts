@@ -15,7 +15,7 @@ export interface Scope {
    * This avoids building a map of thousands of instances just to select one. `steps` holds the attribute names and keys
    * up to the first unknown or sensitive key.
    */
-  readonly resolve?: (root: string, steps: readonly PathStep[]) => Resolution | undefined;
+  readonly resolve?: (root: string, steps: readonly PathStep[]) => ReferenceResolution | undefined;
   /** Returns all root names, which are used for suggestions in error messages. */
   readonly names: () => Iterable<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
@@ -25,7 +25,7 @@ export interface Scope {
  * The result of resolving a reference: either an error or a value. `consumed` is the number of attribute and index
  * accesses that the value already covers. The evaluator applies the remaining ones.
  */
-export type Resolution =
+export type ReferenceResolution =
   | { readonly value: Value; readonly consumed: number }
   | { readonly code: string; readonly summary: string; readonly detail: string };
 

@@ -6,7 +6,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
 import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/value.ts";
 import { isElements } from "../../values/walk.ts";
-import type { Splat, SplatStep } from "../hcl/tree.ts";
+import type { SplatExpression, SplatStep } from "../hcl/tree.ts";
 import { getAttribute, getElement } from "./access.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 
@@ -14,18 +14,18 @@ import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./ev
  * Evaluates a splat expression. A list or set yields a list. A value that is not a list, tuple or set is treated as a
  * single element, or as empty if it is null.
  */
-export function evaluateSplat(expression: Splat, evaluator: Evaluator): Value {
+export function evaluateSplat(expression: SplatExpression, evaluator: Evaluator): Value {
   const apply = compileSteps(expression.steps, evaluator);
   return applySplat(evaluator.evaluate(expression.source), apply, expression, evaluator);
 }
 
-type ApplySteps = (value: Value, evaluator: Evaluator) => Value;
+type SplatElementMapper = (value: Value, evaluator: Evaluator) => Value;
 
 /**
  * Compiles the accesses that follow `[*]` into a function. Index keys are evaluated once rather than for each element.
  */
-function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): ApplySteps {
-  const functions = steps.map((step): ApplySteps => {
+function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): SplatElementMapper {
+  const functions = steps.map((step): SplatElementMapper => {
     if (step.kind === "attribute")
       return (value, elementEvaluator) => getAttribute(value, step.name, step, elementEvaluator);
     if (step.kind === "index") {
@@ -39,7 +39,12 @@ function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): ApplyS
     functions.reduce((inner, apply) => apply(inner, elementEvaluator), value);
 }
 
-function applySplat(source: Value, steps: ApplySteps, range: SourceRange, evaluator: Evaluator): Value {
+function applySplat(
+  source: Value,
+  steps: SplatElementMapper,
+  range: SourceRange,
+  evaluator: Evaluator,
+): Value {
   const { type, data } = source;
   const inner = evaluator.withScope(evaluator.scope, (source.marks?.size ?? 0) > 0);
   const apply = (value: Value): Value => steps(value, inner);

@@ -5,7 +5,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
-import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
+import { stringValue, Unknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
 import { selectBranch } from "./conditional.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
@@ -23,7 +23,7 @@ export function evaluateTemplate(parts: readonly TemplatePart[], evaluator: Eval
 }
 
 function join(parts: readonly TemplatePart[], evaluator: Evaluator): Value {
-  const text = new TextBuilder();
+  const text = new TemplateStringBuilder();
   for (const part of parts) {
     if (part.kind === "literal") text.append(stringValue(part.value));
     else
@@ -88,7 +88,7 @@ function evaluateForDirective(part: TemplateFor, evaluator: Evaluator): Value {
   const collection = evaluator.evaluate(part.collection);
   const items = getLoopItems(collection, part.collection, evaluator);
   if (items === undefined) return withMarksOf(unknownValue(stringType), collection);
-  const text = new TextBuilder();
+  const text = new TemplateStringBuilder();
   for (const item of items) {
     const inner = bindLoopVariables(part, item, collection, evaluator);
     text.append(convertToString(evaluateTemplate(part.body, inner), part, inner));
@@ -100,10 +100,10 @@ function evaluateForDirective(part: TemplateFor, evaluator: Evaluator): Value {
  * Concatenates string values. If any of them is unknown, the result is an unknown string whose prefix is the text known
  * so far.
  */
-class TextBuilder {
+class TemplateStringBuilder {
   #text = "";
   #known = true;
-  readonly #marks = new Set<Mark>();
+  readonly #marks = new Set<ValueMark>();
 
   append({ data, marks }: Value): void {
     for (const mark of marks ?? []) this.#marks.add(mark);

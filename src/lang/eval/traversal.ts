@@ -6,34 +6,37 @@ import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import type { AttributeAccess, Expression, IndexAccess, Variable } from "../hcl/tree.ts";
+import type { AttributeAccess, Expression, IndexAccess, VariableExpression } from "../hcl/tree.ts";
 import { getAttribute, getElement } from "./access.ts";
 import { type Evaluator, reportFailure } from "./evaluator.ts";
 
-type Access = AttributeAccess | IndexAccess;
+type AttributeOrIndexAccess = AttributeAccess | IndexAccess;
 
 /** One attribute or index access in a traversal. */
-interface Step {
-  readonly access: Access;
+interface TraversalAccessStep {
+  readonly access: AttributeOrIndexAccess;
   /** The evaluated key of an index access, or undefined for an attribute access. */
   readonly key: Value | undefined;
 }
 
-export function evaluateTraversal(expression: Variable | Access, evaluator: Evaluator): Value {
-  const accesses: Access[] = [];
+export function evaluateTraversal(
+  expression: VariableExpression | AttributeOrIndexAccess,
+  evaluator: Evaluator,
+): Value {
+  const accesses: AttributeOrIndexAccess[] = [];
   let base: Expression = expression;
   while (base.kind === "attributeAccess" || base.kind === "index") {
     accesses.unshift(base);
     base = base.kind === "index" ? base.collection : base.object;
   }
-  const steps = accesses.map((access): Step => {
+  const steps = accesses.map((access): TraversalAccessStep => {
     return { access, key: access.kind === "index" ? evaluator.evaluate(access.key) : undefined };
   });
   const start =
     base.kind === "variable"
       ? resolve(base, steps, evaluator)
       : { value: evaluator.evaluate(base), consumed: 0 };
-  if (start === undefined) return reportUnknownVariable(base as Variable, evaluator);
+  if (start === undefined) return reportUnknownVariable(base as VariableExpression, evaluator);
   return steps.slice(start.consumed).reduce((value, { access, key }) => {
     if (access.kind === "attributeAccess")
       return getAttribute(value, access.name, access.nameRange, evaluator);
@@ -42,8 +45,8 @@ export function evaluateTraversal(expression: Variable | Access, evaluator: Eval
 }
 
 function resolve(
-  variable: Variable,
-  steps: readonly Step[],
+  variable: VariableExpression,
+  steps: readonly TraversalAccessStep[],
   evaluator: Evaluator,
 ): { readonly value: Value; readonly consumed: number } | undefined {
   const { scope } = evaluator;
@@ -68,7 +71,7 @@ function resolve(
  * Converts the attribute and index accesses of a reference to a path. It stops at the first key that is unknown,
  * sensitive or ephemeral, because a path can hold only plain values.
  */
-function staticSteps(steps: readonly Step[]): readonly PathStep[] {
+function staticSteps(steps: readonly TraversalAccessStep[]): readonly PathStep[] {
   const found: PathStep[] = [];
   for (const { access, key } of steps) {
     const step = access.kind === "attributeAccess" ? { attribute: access.name } : keyStep(key!);
@@ -84,7 +87,7 @@ function keyStep({ data, marks }: Value): PathStep | undefined {
   return data instanceof BigFloat && data.isInteger ? { index: data.toNumber() } : undefined;
 }
 
-function reportUnknownVariable(variable: Variable, evaluator: Evaluator): Value {
+function reportUnknownVariable(variable: VariableExpression, evaluator: Evaluator): Value {
   const { name } = variable;
   const hint = didYouMean(name, evaluator.scope.names());
   return reportFailure(

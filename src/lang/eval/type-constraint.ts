@@ -21,8 +21,8 @@ import {
   tupleOf,
 } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import type { Expression, FunctionCall, ObjectExpression, Tuple } from "../hcl/tree.ts";
-import type { Defaults } from "./defaults.ts";
+import type { Expression, FunctionCall, ObjectExpression, TupleExpression } from "../hcl/tree.ts";
+import type { OptionalAttributeDefaults } from "./defaults.ts";
 import { evaluate } from "./evaluate.ts";
 import { createScope } from "./scope.ts";
 
@@ -33,7 +33,7 @@ export interface TypeConstraint {
    * The defaults that `optional(type, default)` declares at any depth, or undefined if the type has no defaults. See
    * `applyDefaults`.
    */
-  readonly defaults: Defaults | undefined;
+  readonly defaults: OptionalAttributeDefaults | undefined;
 }
 
 /**
@@ -44,14 +44,14 @@ export function parseTypeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const diagnostics: Diagnostic[] = [];
-  const addError: ReportError = (code, summary, detail, { file, start, end }) => {
+  const addError: ConstraintErrorReporter = (code, summary, detail, { file, start, end }) => {
     diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file, start, end } }));
   };
   const constraint = readQuoted(expression, addError) ?? readType(expression, addError);
   return { ...constraint, diagnostics };
 }
 
-type ReportError = (code: string, summary: string, detail: string, range: SourceRange) => void;
+type ConstraintErrorReporter = (code: string, summary: string, detail: string, range: SourceRange) => void;
 
 const primitives: Readonly<Record<string, Type>> = {
   string: stringType,
@@ -63,7 +63,7 @@ const constructors = ["list", "set", "map", "object", "tuple"];
 const anyType: TypeConstraint = { type: dynamicType, defaults: undefined };
 const invalidTypeSummary = "Invalid type specification";
 
-function readType(expression: Expression, addError: ReportError): TypeConstraint {
+function readType(expression: Expression, addError: ConstraintErrorReporter): TypeConstraint {
   switch (expression.kind) {
     case "variable":
       return readName(expression.name, expression, addError);
@@ -79,7 +79,7 @@ function readType(expression: Expression, addError: ReportError): TypeConstraint
   return anyType;
 }
 
-function readName(name: string, range: SourceRange, addError: ReportError): TypeConstraint {
+function readName(name: string, range: SourceRange, addError: ConstraintErrorReporter): TypeConstraint {
   if (Object.hasOwn(primitives, name)) return { type: primitives[name]!, defaults: undefined };
   if (constructors.includes(name)) {
     const example =
@@ -110,7 +110,7 @@ function readName(name: string, range: SourceRange, addError: ReportError): Type
  * Parses the legacy quoted types "string", "list" and "map", which are valid only at the top level. Returns undefined
  * if the expression is not a literal string.
  */
-function readQuoted(expression: Expression, addError: ReportError): TypeConstraint | undefined {
+function readQuoted(expression: Expression, addError: ConstraintErrorReporter): TypeConstraint | undefined {
   const [part] = expression.kind === "template" ? expression.parts : [];
   if (expression.kind !== "template" || part?.kind !== "literal" || expression.parts.length !== 1)
     return undefined;
@@ -126,7 +126,7 @@ function readQuoted(expression: Expression, addError: ReportError): TypeConstrai
   return anyType;
 }
 
-function readConstructor(call: FunctionCall, addError: ReportError): TypeConstraint {
+function readConstructor(call: FunctionCall, addError: ConstraintErrorReporter): TypeConstraint {
   const { name } = call;
   if (name === "optional") {
     addError(
@@ -165,7 +165,7 @@ function readConstructor(call: FunctionCall, addError: ReportError): TypeConstra
   return { type, defaults: element.defaults && { element: element.defaults } };
 }
 
-function readTuple(argument: Expression, addError: ReportError): TypeConstraint {
+function readTuple(argument: Expression, addError: ConstraintErrorReporter): TypeConstraint {
   if (argument.kind !== "tuple") {
     addError(
       "invalid-type-constraint",
@@ -175,8 +175,8 @@ function readTuple(argument: Expression, addError: ReportError): TypeConstraint 
     );
     return anyType;
   }
-  const elements = (argument satisfies Tuple).items.map((item) => readType(item, addError));
-  const defaults = new Map<number, Defaults>();
+  const elements = (argument satisfies TupleExpression).items.map((item) => readType(item, addError));
+  const defaults = new Map<number, OptionalAttributeDefaults>();
   for (const [i, element] of elements.entries())
     if (element.defaults !== undefined) defaults.set(i, element.defaults);
   return {
@@ -185,7 +185,7 @@ function readTuple(argument: Expression, addError: ReportError): TypeConstraint 
   };
 }
 
-function readObject(argument: Expression, addError: ReportError): TypeConstraint {
+function readObject(argument: Expression, addError: ConstraintErrorReporter): TypeConstraint {
   if (argument.kind !== "object") {
     addError(
       "invalid-type-constraint",
@@ -198,7 +198,7 @@ function readObject(argument: Expression, addError: ReportError): TypeConstraint
   const types: [string, Type][] = [];
   const optional = new Set<string>();
   const values = new Map<string, Value>();
-  const inner = new Map<string, Defaults>();
+  const inner = new Map<string, OptionalAttributeDefaults>();
   for (const { key, value } of (argument satisfies ObjectExpression).items) {
     const name = attributeName(key, addError);
     if (name === undefined) continue;
@@ -220,7 +220,7 @@ function readObject(argument: Expression, addError: ReportError): TypeConstraint
   return { type, defaults: { values, attributes: inner } };
 }
 
-function attributeName(key: Expression, addError: ReportError): string | undefined {
+function attributeName(key: Expression, addError: ConstraintErrorReporter): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
   addError(
@@ -238,7 +238,7 @@ interface AttributeConstraint extends TypeConstraint {
   readonly value?: Value;
 }
 
-function readAttribute(expression: Expression, addError: ReportError): AttributeConstraint {
+function readAttribute(expression: Expression, addError: ConstraintErrorReporter): AttributeConstraint {
   if (expression.kind !== "call" || expression.name !== "optional")
     return { ...readType(expression, addError), optional: false };
   const [typeExpression, defaultExpression, extra] = expression.args;
@@ -261,7 +261,11 @@ function readAttribute(expression: Expression, addError: ReportError): Attribute
  * Evaluates the default of an optional attribute, which must be a constant, and converts it to `type`. Reports an error
  * and returns undefined if either step fails.
  */
-function readDefault(expression: Expression, type: Type, addError: ReportError): Value | undefined {
+function readDefault(
+  expression: Expression,
+  type: Type,
+  addError: ConstraintErrorReporter,
+): Value | undefined {
   const { value, diagnostics } = evaluate(expression, createScope({}));
   if (hasErrors(diagnostics)) {
     const reason = diagnostics.map(({ detail }) => detail).join(" ");

@@ -4,9 +4,9 @@
  * Operators use prefix notation, as in `(+ 1 (* 2 a))`. Literal text is shown as a JSON string, and parentheses in the
  * source as `(paren …)`.
  */
-import type { Body, Expression, SplatStep, Strip, TemplatePart } from "./tree.ts";
+import type { Expression, HclBody, SplatStep, TemplatePart, TemplateStripMarkers } from "./tree.ts";
 
-export function outlineBody(body: Body): string {
+export function outlineBody(body: HclBody): string {
   return body.items
     .map((item) => {
       if (item.kind === "attribute") return `${item.name}=${outline(item.expression)}`;
@@ -76,7 +76,7 @@ function outlineStep(step: SplatStep): string {
   }
 }
 
-const strips = ({ left, right }: Strip): string => `${left ? "~" : ""}${right ? "^" : ""}`;
+const strips = ({ left, right }: TemplateStripMarkers): string => `${left ? "~" : ""}${right ? "^" : ""}`;
 
 /**
  * Renders the parts of a template. Literals become JSON strings, a leading strip marker is shown as `~`, and a trailing

@@ -1,7 +1,7 @@
 /**
  * @module Visits the direct subexpressions of an expression and tracks the `for` variables that are in scope for each.
  */
-import type { Expression, For, SplatStep, Template, TemplatePart } from "./tree.ts";
+import type { Expression, ForExpression, SplatStep, TemplateExpression, TemplatePart } from "./tree.ts";
 
 /** The variable names of the `for` expressions and directives that enclose an expression. They shadow other names. */
 export type BoundNames = ReadonlySet<string>;
@@ -29,7 +29,9 @@ export function forEachSubexpression(
 }
 
 /** Returns the direct subexpressions of an expression that cannot bind names. */
-function listSubexpressions(expression: Exclude<Expression, Template | For>): readonly Expression[] {
+function listSubexpressions(
+  expression: Exclude<Expression, TemplateExpression | ForExpression>,
+): readonly Expression[] {
   switch (expression.kind) {
     case "number":
     case "keyword":

@@ -7,7 +7,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 
 /** The attributes and blocks of a file or block, in source order. */
-export interface Body extends SourceRange {
+export interface HclBody extends SourceRange {
   readonly items: readonly (Attribute | Block)[];
   /** The ranges between items that could not be parsed because of syntax errors. They may contain further items. */
   readonly gaps?: readonly SourceRange[];
@@ -26,13 +26,13 @@ export interface Block extends SourceRange {
   readonly kind: "block";
   readonly type: string;
   readonly typeRange: SourceRange;
-  readonly labels: readonly Label[];
+  readonly labels: readonly BlockLabel[];
   /** The range of the block's type and labels. Diagnostics about the whole block underline this range. */
   readonly header: SourceRange;
-  readonly body: Body;
+  readonly body: HclBody;
 }
 
-export interface Label extends SourceRange {
+export interface BlockLabel extends SourceRange {
   readonly value: string;
   /** Whether the label is a quoted string rather than an identifier. */
   readonly quoted: boolean;
@@ -41,19 +41,19 @@ export interface Label extends SourceRange {
 export type Expression =
   | NumberLiteral
   | KeywordLiteral
-  | Template
-  | Variable
+  | TemplateExpression
+  | VariableExpression
   | AttributeAccess
   | IndexAccess
-  | Splat
+  | SplatExpression
   | FunctionCall
-  | Unary
-  | Binary
-  | Conditional
-  | Parentheses
-  | Tuple
+  | UnaryExpression
+  | BinaryExpression
+  | ConditionalExpressionNode
+  | ParenthesizedExpression
+  | TupleExpression
   | ObjectExpression
-  | For
+  | ForExpression
   | DualFormExpression;
 
 /**
@@ -84,7 +84,7 @@ export interface KeywordLiteral extends SourceRange {
 }
 
 /** A quoted template or a heredoc. A plain string has a single literal part, and the empty string has no parts. */
-export interface Template extends SourceRange {
+export interface TemplateExpression extends SourceRange {
   readonly kind: "template";
   readonly form: "quoted" | "heredoc";
   /** The marker of a heredoc, and whether it uses the indented form `<<-`. This is absent for a quoted template. */
@@ -109,7 +109,7 @@ export interface TemplateLiteral extends SourceRange {
 export interface TemplateInterpolation extends SourceRange {
   readonly kind: "interpolation";
   readonly expression: Expression;
-  readonly strip: Strip;
+  readonly strip: TemplateStripMarkers;
 }
 
 /** An `if` directive in a template: `%{ if … } … %{ else } … %{ endif }`. */
@@ -120,7 +120,11 @@ export interface TemplateIf extends SourceRange {
   /** The parts of the `else` branch, or undefined if the directive has no `else`. */
   readonly otherwise: readonly TemplatePart[] | undefined;
   /** The strip markers of the `if`, `else` and `endif` sequences. */
-  readonly strips: { readonly if: Strip; readonly else?: Strip; readonly endif: Strip };
+  readonly strips: {
+    readonly if: TemplateStripMarkers;
+    readonly else?: TemplateStripMarkers;
+    readonly endif: TemplateStripMarkers;
+  };
 }
 
 /** A `for` directive in a template: `%{ for k, v in … } … %{ endfor }`. */
@@ -130,17 +134,17 @@ export interface TemplateFor extends SourceRange {
   readonly valueName: string;
   readonly collection: Expression;
   readonly body: readonly TemplatePart[];
-  readonly strips: { readonly for: Strip; readonly endfor: Strip };
+  readonly strips: { readonly for: TemplateStripMarkers; readonly endfor: TemplateStripMarkers };
 }
 
 /** The sides of a template sequence that have a `~` strip marker. */
-export interface Strip {
+export interface TemplateStripMarkers {
   readonly left: boolean;
   readonly right: boolean;
 }
 
 /** A reference to a root name, such as `var`, `each`, `conn3x_file` or a `for` variable. */
-export interface Variable extends SourceRange {
+export interface VariableExpression extends SourceRange {
   readonly kind: "variable";
   readonly name: string;
 }
@@ -162,7 +166,7 @@ export interface IndexAccess extends SourceRange {
 }
 
 /** A splat expression, in either the attribute form `source.*.a.b` or the full form `source[*].a[0]`. */
-export interface Splat extends SourceRange {
+export interface SplatExpression extends SourceRange {
   readonly kind: "splat";
   readonly form: "attribute" | "full";
   readonly source: Expression;
@@ -178,7 +182,7 @@ export type SplatStep =
   | (SourceRange & { readonly kind: "index"; readonly key: Expression; readonly legacy: boolean })
   | (SourceRange & {
       readonly kind: "splat";
-      readonly form: Splat["form"];
+      readonly form: SplatExpression["form"];
       readonly steps: readonly SplatStep[];
     });
 
@@ -192,7 +196,7 @@ export interface FunctionCall extends SourceRange {
   readonly expandFinal: boolean;
 }
 
-export interface Unary extends SourceRange {
+export interface UnaryExpression extends SourceRange {
   readonly kind: "unary";
   readonly operator: "!" | "-";
   readonly operand: Expression;
@@ -213,26 +217,26 @@ export type BinaryOperator =
   | "/"
   | "%";
 
-export interface Binary extends SourceRange {
+export interface BinaryExpression extends SourceRange {
   readonly kind: "binary";
   readonly operator: BinaryOperator;
   readonly left: Expression;
   readonly right: Expression;
 }
 
-export interface Conditional extends SourceRange {
+export interface ConditionalExpressionNode extends SourceRange {
   readonly kind: "conditional";
   readonly condition: Expression;
   readonly then: Expression;
   readonly otherwise: Expression;
 }
 
-export interface Parentheses extends SourceRange {
+export interface ParenthesizedExpression extends SourceRange {
   readonly kind: "parentheses";
   readonly inner: Expression;
 }
 
-export interface Tuple extends SourceRange {
+export interface TupleExpression extends SourceRange {
   readonly kind: "tuple";
   readonly items: readonly Expression[];
 }
@@ -244,7 +248,7 @@ export interface ObjectExpression extends SourceRange {
 
 export interface ObjectItem {
   /**
-   * The key expression. An unquoted identifier is stored as a {@link Variable} but denotes a literal string, whereas
+   * The key expression. An unquoted identifier is stored as a {@link VariableExpression} but denotes a literal string, whereas
    * `(name)` refers to the variable.
    */
   readonly key: Expression;
@@ -252,7 +256,7 @@ export interface ObjectItem {
 }
 
 /** A `for` expression: `[for k, v in c : value if cond]` or `{for k, v in c : key => value... if cond}`. */
-export interface For extends SourceRange {
+export interface ForExpression extends SourceRange {
   readonly kind: "for";
   readonly keyName: string | undefined;
   readonly valueName: string;

@@ -19,7 +19,7 @@ import { compileGoRegExp, type GoRegExp, type PatternError } from "./go-regexp.t
 export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
 
 /** The characters that negate a bracket expression. OpenSSH's glob(3) accepts only `!`, and fnmatch(3) also `^`. */
-export type Negations = "!" | "!^";
+export type BracketNegationCharacters = "!" | "!^";
 
 /**
  * Compiles a pattern as fnmatch(3) does without flags in the C locale: wildcards also match slashes, a backslash escapes the next
@@ -27,7 +27,10 @@ export type Negations = "!" | "!^";
  *
  * @returns a function that tests a whole string
  */
-export function compileFnmatch(pattern: string, negations: Negations = "!^"): (text: string) => boolean {
+export function compileFnmatch(
+  pattern: string,
+  negations: BracketNegationCharacters = "!^",
+): (text: string) => boolean {
   const bracket = String.raw`\[([${negations}]|(?![${negations}]))(\]${member}*|${member}+)\]`;
   const tokens = toBytes(pattern).matchAll(new RegExp(String.raw`${bracket}|\\(.?)|.`, "gs"));
   const parts = [...tokens].map(([token, negation, members, escaped]) => {

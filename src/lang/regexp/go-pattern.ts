@@ -6,7 +6,7 @@
  */
 
 /** A Go pattern that has been rewritten for re2js. */
-export interface PreparedPattern {
+export interface Re2jsPattern {
   readonly pattern: string;
   /** The original name of each renamed group, keyed by its new name. */
   readonly names: ReadonlyMap<string, string>;
@@ -20,7 +20,7 @@ const patternToken =
   /\\Q[\s\S]*?(?:\\E|$)|\\[pP](?:\{[^}]*\}|[A-Za-z])|\\[\s\S]|\(\?P?<\w+>|\[:\^?\w+:\]|\[\^?\]?|[\s\S]/gu;
 
 /** Rewrites a Go pattern for re2js by making group names unique and normalising the names of Unicode classes. */
-export function preparePattern(pattern: string): PreparedPattern {
+export function preparePattern(pattern: string): Re2jsPattern {
   const names = new Map<string, string>();
   const seen = new Set<string>();
   let inBrackets = false;

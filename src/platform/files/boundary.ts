@@ -10,39 +10,39 @@ import { basename, dirname } from "node:path";
 import { findWorkingTree, isProtected } from "./checkout.ts";
 import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve-path.ts";
 
-export type Access = "read" | "write";
+export type FileAccessMode = "read" | "write";
 
-export interface Confinement {
+export interface FileConfinementOptions {
   /** Whether reads are also restricted to the checkout, which the `-untrusted` flag enables. */
   readonly isUntrusted: boolean;
   /** Whether writes may reach the whole checkout instead of only the configuration directory. */
   readonly writesInCheckout: boolean;
 }
 
-interface Boundary {
+interface FileAccessBoundary {
   /**
    * The Git working tree that contains the configuration directory, or the configuration directory if there is none.
    */
   readonly checkout: string;
   /** The directory to which each type of access is restricted, or undefined if it is unrestricted. */
-  readonly roots: Readonly<Record<Access, string | undefined>>;
-  readonly grants: Map<string, Grant>;
+  readonly roots: Readonly<Record<FileAccessMode, string | undefined>>;
+  readonly grants: Map<string, PathAccessGrant>;
 }
 
 /**
  * An exception that allows access to a path outside the repository. Only paths chosen by the operator or by Conn3x
  * receive one.
  */
-interface Grant {
+interface PathAccessGrant {
   readonly path: ResolvedPath;
-  readonly access: Access;
+  readonly access: FileAccessMode;
   readonly extent: "file" | "directory";
 }
 
-let boundary: Boundary | undefined;
+let boundary: FileAccessBoundary | undefined;
 
 /** Confines file access for the rest of this process. The working directory must be the configuration directory. */
-export function confineFiles({ isUntrusted, writesInCheckout }: Confinement): void {
+export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementOptions): void {
   const directory = process.cwd();
   const checkout = findWorkingTree(directory) ?? directory;
   const roots = { read: isUntrusted ? checkout : undefined, write: writesInCheckout ? checkout : directory };
@@ -60,7 +60,7 @@ export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undef
  *   contents
  * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a checkout
  */
-export function grantAccess(path: string, access: Access, extent: Grant["extent"]): void {
+export function grantAccess(path: string, access: FileAccessMode, extent: PathAccessGrant["extent"]): void {
   if (boundary === undefined || (boundary.roots[access] === undefined && access === "read")) return;
   const resolved = resolvePath(path);
   if (access === "read" && isWithin(resolved, resolved.target, boundary.checkout)) return;
@@ -75,7 +75,11 @@ export function grantAccess(path: string, access: Access, extent: Grant["extent"
  * @param subject `entry` for operations that do not follow a link in the last component
  * @throws an error for which {@link isBoundaryError} is true, or the file system's error
  */
-export function checkAccess(path: string, access: Access, subject: "entry" | "target" = "target"): void {
+export function checkAccess(
+  path: string,
+  access: FileAccessMode,
+  subject: "entry" | "target" = "target",
+): void {
   const root = boundary?.roots[access];
   if (boundary === undefined || root === undefined) return;
   const resolved = resolvePath(path);
@@ -89,7 +93,7 @@ export function checkAccess(path: string, access: Access, subject: "entry" | "ta
  * Checks that a path from the configuration stays within the permitted directory. Unlike {@link checkAccess}, it
  * ignores the exceptions made with {@link grantAccess}.
  */
-export function checkConfiguredPath(path: string, access: Access): void {
+export function checkConfiguredPath(path: string, access: FileAccessMode): void {
   const root = boundary?.roots[access];
   if (root === undefined) return;
   const resolved = resolvePath(path);
@@ -107,13 +111,13 @@ export const isBoundaryError = (error: unknown): boolean =>
 const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean =>
   isInside(path, root) && !isProtected(path, root) && !links.some((link) => isInside(link, "/proc"));
 
-const followsCheckoutLink = ({ links }: ResolvedPath, { checkout }: Boundary): boolean =>
+const followsCheckoutLink = ({ links }: ResolvedPath, { checkout }: FileAccessBoundary): boolean =>
   links.some((link) => isInside(link, checkout) || findWorkingTree(dirname(link)) !== undefined);
 
 function covers(
-  { path, access, extent }: Grant,
+  { path, access, extent }: PathAccessGrant,
   { entry, target }: ResolvedPath,
-  requested: Access,
+  requested: FileAccessMode,
 ): boolean {
   if (requested === "write" && access === "read") return false;
   if (extent === "file") return isCompanion(entry, path.entry) || isCompanion(entry, path.target);
@@ -127,7 +131,7 @@ function isCompanion(path: string, file: string): boolean {
   return dirname(path) === dirname(file) && stem(path).startsWith(stem(file));
 }
 
-function boundaryError(path: string, access: Access, root: string): Error {
+function boundaryError(path: string, access: FileAccessMode, root: string): Error {
   if (isInside(path, root) && isProtected(path, root))
     return systemError(
       "ERR_CHECKOUT_PROTECTED",

@@ -12,10 +12,10 @@ import { checkAccess, grantAccess } from "./boundary.ts";
  * How to check each path argument of a file operation: `target` follows a symlink in the last component, and `entry`
  * checks the link itself.
  */
-type Subjects = readonly ("entry" | "target")[];
+type PathArgumentChecks = readonly ("entry" | "target")[];
 type Operation = (...args: never[]) => unknown;
 
-function withBoundaryCheck<F extends Operation>(operation: F, ...subjects: Subjects): F {
+function withBoundaryCheck<F extends Operation>(operation: F, ...subjects: PathArgumentChecks): F {
   return ((...args: never[]) => {
     for (const [index, subject] of subjects.entries()) {
       // A file descriptor was checked when it was opened.
@@ -25,7 +25,7 @@ function withBoundaryCheck<F extends Operation>(operation: F, ...subjects: Subje
   }) as F;
 }
 
-function withBoundaryCheckAsync<F extends Operation>(operation: F, ...subjects: Subjects): F {
+function withBoundaryCheckAsync<F extends Operation>(operation: F, ...subjects: PathArgumentChecks): F {
   const run = withBoundaryCheck(operation, ...subjects);
   return (async (...args: never[]) => run(...args)) as F;
 }

@@ -10,7 +10,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import type { Duplex } from "node:stream";
 
 /** The outcome of a unary gRPC call, which is either the response message or the type of failure. */
-export type CallResult =
+export type GrpcCallResult =
   | { readonly is: "answer"; readonly message: Buffer }
   /** The server returned a status other than OK. `status` is its name, such as `UNIMPLEMENTED`. */
   | { readonly is: "status"; readonly status: string; readonly details: string }
@@ -48,7 +48,7 @@ export function unaryCall(
   path: string,
   request: Uint8Array,
   maxResponseBytes: number,
-): Promise<CallResult> {
+): Promise<GrpcCallResult> {
   return new Promise((resolve) => {
     if (session.closed || session.destroyed) return resolve({ is: "broken" });
     const stream = session.request({
@@ -61,7 +61,7 @@ export function unaryCall(
     const chunks: Buffer[] = [];
     let received = 0;
     let announced: number | undefined;
-    const cancel = (result: CallResult): void => {
+    const cancel = (result: GrpcCallResult): void => {
       resolve(result);
       stream.close(constants.NGHTTP2_CANCEL);
     };
@@ -82,7 +82,7 @@ export function unaryCall(
   });
 }
 
-function toCallResult(headers: IncomingHttpHeaders, body: Buffer): CallResult {
+function toCallResult(headers: IncomingHttpHeaders, body: Buffer): GrpcCallResult {
   const { "grpc-status": code, "grpc-message": details = "" } = headers;
   if (code === undefined) return { is: "broken" };
   if (code !== "0")

@@ -1,7 +1,7 @@
 import { create, type DescMessage } from "@bufbuild/protobuf";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Codec, createCodec, ProtobufError } from "./protobuf.ts";
+import { createCodec, type ProtobufCodec, ProtobufError } from "./protobuf.ts";
 import {
   AllFieldsSchema,
   Test1Schema,
@@ -28,7 +28,7 @@ describe("examples from the Protocol Buffers encoding guide", () => {
     // This is the guide's "varint encoding of -2", wrapped in a field.
     ["a negative integer", test1, inner(-2n), "08 fe ff ff ff ff ff ff ff ff 01"],
   ] as const)("encodes and decodes %s", (_, type, value, expected) => {
-    const anyType: Codec<DescMessage> = type;
+    const anyType: ProtobufCodec<DescMessage> = type;
     expect(anyType.encode(value)).toEqual(hex(expected));
     expect(anyType.decode(hex(expected))).toEqual(value);
   });

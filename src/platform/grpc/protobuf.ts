@@ -13,15 +13,15 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
-import { PlainError } from "../../diagnostics/internal-error.ts";
+import { DisplayableError } from "../../diagnostics/internal-error.ts";
 
 /** An error for bytes that are not a valid message of the expected type. The error message never quotes a value. */
-export class ProtobufError extends PlainError {
+export class ProtobufError extends DisplayableError {
   override readonly name = "ProtobufError";
 }
 
 /** Converts messages of one type to and from the binary format. */
-export interface Codec<Schema extends DescMessage> {
+export interface ProtobufCodec<Schema extends DescMessage> {
   /** Encodes a message, using default values for omitted fields. */
   encode(message: MessageInitShape<Schema>): Buffer;
   /** Decodes a message, and throws {@link ProtobufError} if the bytes are invalid. */
@@ -32,13 +32,13 @@ export interface Codec<Schema extends DescMessage> {
  * Whether the decoder skips or rejects unknown fields. Use `"refuse"` for messages that describe actions to perform,
  * where ignoring a field would be unsafe.
  */
-export type UnknownFields = "skip" | "refuse";
+export type UnknownFieldPolicy = "skip" | "refuse";
 
 /** Creates the codec for a generated message schema. */
 export function createCodec<Schema extends DescMessage>(
   schema: Schema,
-  unknownFields: UnknownFields = "skip",
-): Codec<Schema> {
+  unknownFields: UnknownFieldPolicy = "skip",
+): ProtobufCodec<Schema> {
   return {
     encode(message) {
       const bytes = toBinary(schema, create(schema, message));
@@ -59,13 +59,13 @@ export function createCodec<Schema extends DescMessage>(
 }
 
 /** A unary gRPC method with the codecs of its messages. */
-export interface Method<Request extends DescMessage, Response extends DescMessage> {
+export interface GrpcMethod<Request extends DescMessage, Response extends DescMessage> {
   /** The name of the method, such as `Plan`. */
   readonly name: string;
   /** The HTTP/2 path of the method, such as `/conn3x.resource.v1.Resource/Plan`. */
   readonly path: string;
-  readonly request: Codec<Request>;
-  readonly response: Codec<Response>;
+  readonly request: ProtobufCodec<Request>;
+  readonly response: ProtobufCodec<Response>;
 }
 
 /** A method of a generated service, such as `Resource.method.plan`. */
@@ -77,8 +77,8 @@ export type MethodSchema<Request extends DescMessage, Response extends DescMessa
 /** Creates the path and the codecs for a method of a generated service. */
 export function createMethod<Request extends DescMessage, Response extends DescMessage>(
   { name, parent, input, output }: MethodSchema<Request, Response>,
-  unknownFields: UnknownFields = "skip",
-): Method<Request, Response> {
+  unknownFields: UnknownFieldPolicy = "skip",
+): GrpcMethod<Request, Response> {
   return {
     name,
     path: `/${parent.typeName}/${name}`,
@@ -93,7 +93,7 @@ const maxVarintBytes = 10;
  * Checks the framing of a message and of its nested messages. The library reads a known field by its declared type and ignores
  * the wire type, so it would misread a message from a plug-in that was built with a different `.proto` file.
  */
-function checkFields(schema: DescMessage, bytes: Uint8Array, unknownFields: UnknownFields): void {
+function checkFields(schema: DescMessage, bytes: Uint8Array, unknownFields: UnknownFieldPolicy): void {
   const reader = new BinaryReader(bytes);
   while (reader.pos < reader.len) {
     const [number, wireType] = reader.tag();

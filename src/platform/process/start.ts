@@ -5,7 +5,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
-import { PlainError } from "../../diagnostics/internal-error.ts";
+import { DisplayableError } from "../../diagnostics/internal-error.ts";
 
 let isDisabled = false;
 
@@ -18,7 +18,7 @@ export function disableProgramExecution(): void {
 export const mayStartPrograms = (): boolean => !isDisabled;
 
 /** The error that is thrown when a program is started while execution is disabled. */
-class ProgramRefused extends PlainError {
+class ExecutionDisabledError extends DisplayableError {
   override readonly name = "ProgramRefused";
 
   constructor(program: string) {
@@ -27,10 +27,10 @@ class ProgramRefused extends PlainError {
 }
 
 function assertExecutionAllowed(program: string): void {
-  if (isDisabled) throw new ProgramRefused(program);
+  if (isDisabled) throw new ExecutionDisabledError(program);
 }
 
-/** Starts a program like Node's `spawn`, but throws {@link ProgramRefused} if execution is disabled. */
+/** Starts a program like Node's `spawn`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const startProgram = ((program: string, ...rest: []) => {
   assertExecutionAllowed(program);
   return spawn(program, ...rest);
@@ -42,7 +42,7 @@ export const startProgram = ((program: string, ...rest: []) => {
  */
 export const startPermittedPlugin = spawn;
 
-/** Runs a program like Node's `spawnSync`, but throws {@link ProgramRefused} if execution is disabled. */
+/** Runs a program like Node's `spawnSync`, but throws {@link ExecutionDisabledError} if execution is disabled. */
 export const runProgramSync = ((program: string, ...rest: []) => {
   assertExecutionAllowed(program);
   return spawnSync(program, ...rest);

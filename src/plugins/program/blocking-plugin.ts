@@ -11,37 +11,37 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import type { LaunchOptions } from "./launch-options.ts";
-import type { Send } from "./method.ts";
+import type { GrpcRequestSender } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
 /** The bundled source code of `thread.ts`. It is embedded as a string because the provider must be a single file. */
 declare const pluginThreadSource: string;
 
 /** The data that the worker thread starts with. */
-export interface ThreadData {
+export interface PluginWorkerData {
   readonly launch: LaunchOptions;
   readonly certificate: PemCertificate;
   /**
-   * The message port to the calling thread. The worker sends one {@link Reply} with the process ID, and then one for
-   * each {@link ThreadRequest}. Closing the port stops the plug-in.
+   * The message port to the calling thread. The worker sends one {@link PluginWorkerReply} with the process ID, and then one for
+   * each {@link PluginWorkerRequest}. Closing the port stops the plug-in.
    */
   readonly port: MessagePort;
   /** A counter of completed calls, stored in shared memory. */
   readonly completedCalls: Int32Array;
 }
 
-export interface ThreadRequest {
+export interface PluginWorkerRequest {
   readonly path: string;
   readonly request: Uint8Array;
 }
 
-export type Reply<T> =
+export type PluginWorkerReply<T> =
   | { readonly value: T }
   | { readonly fault: Diagnostic; readonly status: string | undefined };
 
-export interface BlockingPlugin {
+export interface SynchronousPluginClient {
   readonly pid: number;
-  readonly send: Send;
+  readonly send: GrpcRequestSender;
   /**
    * Stops the plug-in. Calling this method is optional: a running plug-in does not keep Conn3x alive, and is stopped
    * when Conn3x exits.
@@ -57,10 +57,10 @@ const threadGraceSeconds = 30;
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function startBlockingPlugin(launch: LaunchOptions): Promise<BlockingPlugin> {
+export async function startBlockingPlugin(launch: LaunchOptions): Promise<SynchronousPluginClient> {
   const { port1: port, port2 } = new MessageChannel();
   const completedCalls = new Int32Array(new SharedArrayBuffer(4));
-  const workerData: ThreadData = {
+  const workerData: PluginWorkerData = {
     launch,
     certificate: selfSignedCertificate(),
     port: port2,
@@ -92,10 +92,10 @@ export async function startBlockingPlugin(launch: LaunchOptions): Promise<Blocki
     exited.then(() => [{ fault: lost.diagnostic }]),
   ]);
   if ("fault" in started) await close();
-  const send: Send = (path, request) => {
+  const send: GrpcRequestSender = (path, request) => {
     if (abandoned !== undefined) throw abandoned;
     const before = Atomics.load(completedCalls, 0);
-    port.postMessage({ path, request } satisfies ThreadRequest);
+    port.postMessage({ path, request } satisfies PluginWorkerRequest);
     waitForChange(completedCalls, before, launch.timeout + threadGraceSeconds);
     if (Atomics.load(completedCalls, 0) !== before)
       return unwrap<Uint8Array>(receiveMessageOnPort(port)!.message);
@@ -110,7 +110,7 @@ export async function startBlockingPlugin(launch: LaunchOptions): Promise<Blocki
   return { pid: unwrap<number>(started), send, close };
 }
 
-function unwrap<T>(reply: Reply<T>): T {
+function unwrap<T>(reply: PluginWorkerReply<T>): T {
   if ("fault" in reply) throw new PluginError(reply.fault, reply.status);
   return reply.value;
 }

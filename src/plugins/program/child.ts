@@ -11,7 +11,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { createSocketDirectory } from "../../platform/grpc/socket.ts";
 import { startPermittedPlugin } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
-import type { Environment } from "../permission.ts";
+import type { EnvironmentVariables } from "../permission.ts";
 import type { LaunchOptions } from "./launch-options.ts";
 import { pluginError } from "./plugin-error.ts";
 
@@ -40,7 +40,10 @@ const maxOutputLength = 4000;
  * @param protocol the environment variables that the plug-in protocol defines
  * @throws PluginError if the process cannot be started
  */
-export async function startChild(launch: LaunchOptions, protocol: Environment): Promise<PluginChildProcess> {
+export async function startChild(
+  launch: LaunchOptions,
+  protocol: EnvironmentVariables,
+): Promise<PluginChildProcess> {
   const { program, directory } = await spawnPlugin(launch, protocol);
   const pid = program.pid!;
   const killGroup = watchGroup(pid, directory);
@@ -61,7 +64,7 @@ export async function startChild(launch: LaunchOptions, protocol: Environment): 
   return { pid, directory, ended, end, ...readOutput(program.stdout, program.stderr) };
 }
 
-async function spawnPlugin({ name, path, environment }: LaunchOptions, protocol: Environment) {
+async function spawnPlugin({ name, path, environment }: LaunchOptions, protocol: EnvironmentVariables) {
   const socket = await createSocketDirectory().catch((error: unknown) => {
     throw pluginError(
       name,

@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { connectOverSocket } from "../../platform/grpc/client.ts";
-import type { Address } from "./handshake.ts";
+import type { PluginListenAddress } from "./handshake.ts";
 import { protocolError } from "./plugin-error.ts";
 
 /**
@@ -17,7 +17,7 @@ import { protocolError } from "./plugin-error.ts";
  */
 export async function connectToPlugin(
   name: string,
-  address: Address,
+  address: PluginListenAddress,
   certificate: PemCertificate,
 ): Promise<ClientHttp2Session> {
   if ("path" in address) {

@@ -4,12 +4,12 @@ import { createReadStream, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { PluginContext } from "../permission.ts";
+import type { PluginLoadContext } from "../permission.ts";
 import { isProgramName } from "../settings-file.ts";
 import { pluginError } from "./plugin-error.ts";
 import { isPrivateGroup } from "./private-group.ts";
 
-export interface ProgramFile {
+export interface PluginExecutable {
   /** The absolute path of the executable, with symbolic links resolved. */
   readonly path: string;
   /** The checksum of the executable, written as `sha256:` followed by 64 hexadecimal digits. */
@@ -21,7 +21,7 @@ export interface ProgramFile {
  *
  * @throws PluginError if the file is missing or unreadable, or if another user could replace it
  */
-export async function findProgram(name: string, context: PluginContext): Promise<ProgramFile> {
+export async function findProgram(name: string, context: PluginLoadContext): Promise<PluginExecutable> {
   const directories = listPluginDirectories(context);
   // Ignore relative PATH entries, because the current directory may be untrusted.
   const searched = [...directories, ...(context.environment.PATH ?? "").split(":").filter(isAbsolute)];
@@ -54,7 +54,7 @@ export async function findProgram(name: string, context: PluginContext): Promise
  * Returns the plug-in directories in search order. Empty and relative values are ignored, as the XDG Base Directory
  * Specification requires.
  */
-function listPluginDirectories({ directory, environment }: PluginContext): readonly string[] {
+function listPluginDirectories({ directory, environment }: PluginLoadContext): readonly string[] {
   const user = environment.XDG_DATA_HOME || join(environment.HOME ?? "", ".local/share");
   const system = (environment.XDG_DATA_DIRS || "/usr/local/share:/usr/share").split(":");
   const shared = [user, ...system].filter(isAbsolute).map((data) => join(data, "conn3x/plugins"));

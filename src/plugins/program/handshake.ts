@@ -10,12 +10,14 @@ import { pluginError, protocolError } from "./plugin-error.ts";
 
 export const protocolVersion = "1";
 
-export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
+export type PluginListenAddress =
+  | { readonly path: string }
+  | { readonly host: string; readonly port: number };
 
 export interface Handshake {
   /** The version of the plug-in itself, as opposed to the protocol version. */
   readonly version: string;
-  readonly address: Address;
+  readonly address: PluginListenAddress;
   /** The sorted names of the environment variables that the plug-in declares. */
   readonly variables: readonly string[];
 }
@@ -61,12 +63,12 @@ export function parseHandshake(
   return { version, address, variables: declared?.split(",").sort() ?? [] };
 }
 
-function parseSocketAddress(endpoint: string, directory: string): Address | undefined {
+function parseSocketAddress(endpoint: string, directory: string): PluginListenAddress | undefined {
   const path = resolve(directory, endpoint);
   return dirname(path) === directory ? { path } : undefined;
 }
 
-function parseLoopbackAddress(endpoint: string): Address | undefined {
+function parseLoopbackAddress(endpoint: string): PluginListenAddress | undefined {
   const [, v4, v6, digits] = /^(?:(127\.0\.0\.1)|\[(::1)\]):(\d+)$/.exec(endpoint) ?? [];
   const [host, port] = [v4 ?? v6, Number(digits)];
   return host !== undefined && port > 0 && port < 65536 ? { host, port } : undefined;

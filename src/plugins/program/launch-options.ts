@@ -1,6 +1,6 @@
 /** @module Defines the options for starting an executable plug-in. */
-import type { Environment } from "../permission.ts";
-import type { ProgramSettings } from "../settings-file.ts";
+import type { EnvironmentVariables } from "../permission.ts";
+import type { ExecutablePluginSettings } from "../settings-file.ts";
 
 export interface LaunchOptions {
   /** The name of the plug-in, such as `conn3x-resource-motd`. */
@@ -8,7 +8,7 @@ export interface LaunchOptions {
   /** The absolute path of the executable. */
   readonly path: string;
   /** The environment variables that are passed to the plug-in. */
-  readonly environment: Environment;
+  readonly environment: EnvironmentVariables;
   /** The timeout for startup and for each call, in seconds. */
   readonly timeout: number;
   /**
@@ -23,8 +23,8 @@ export interface LaunchOptions {
 export function createLaunchOptions(
   name: string,
   path: string,
-  parentEnvironment: Environment,
-  { environment = [], timeout = 30 }: ProgramSettings = {},
+  parentEnvironment: EnvironmentVariables,
+  { environment = [], timeout = 30 }: ExecutablePluginSettings = {},
 ): LaunchOptions {
   // Always pass PATH, because scripts need it to find their interpreter.
   const passed = ["PATH", ...environment].map((variable) => [variable, parentEnvironment[variable]]);

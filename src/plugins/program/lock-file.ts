@@ -12,7 +12,7 @@ export const lockFile = "conn3x.lock.json";
 /** The current platform as it is named in the lock file, such as `linux_x64`. */
 export const platform = `${process.platform}_${process.arch}`;
 
-export interface Pin {
+export interface PluginLockEntry {
   readonly version: string;
   /** The checksums of the executable, keyed by platform. */
   readonly checksums: Readonly<Record<string, string>>;
@@ -21,13 +21,13 @@ export interface Pin {
 }
 
 /** The lock file entries, keyed by plug-in name. */
-export type Pins = Readonly<Record<string, Pin>>;
+export type PluginLockEntries = Readonly<Record<string, PluginLockEntry>>;
 
 /**
  * Checks whether a checksum matches a lock file entry. If the entry has no checksum for this platform, the checksums of
  * the other platforms are tried, because a plug-in written as a script is the same file on all of them.
  */
-export const matchesPin = ({ checksums }: Pin, checksum: string): boolean =>
+export const matchesPin = ({ checksums }: PluginLockEntry, checksum: string): boolean =>
   platform in checksums ? checksums[platform] === checksum : Object.values(checksums).includes(checksum);
 
 /**
@@ -35,7 +35,7 @@ export const matchesPin = ({ checksums }: Pin, checksum: string): boolean =>
  *
  * @throws PluginError if the file is unreadable or invalid
  */
-export function readPins(directory: string): Pins {
+export function readPins(directory: string): PluginLockEntries {
   const read = readJsonFile(resolve(directory, lockFile));
   if (!("json" in read)) throw new PluginError({ ...read, detail: `${read.detail} ${repairAdvice}` });
   const { json } = read;
@@ -53,7 +53,8 @@ export function readPins(directory: string): Pins {
 
 const repairAdvice = 'Restore the file, or delete it and run "conn3x init".';
 
-const isPins = (json: unknown): json is Pins => isJsonObject(json) && Object.values(json).every(isPin);
+const isPins = (json: unknown): json is PluginLockEntries =>
+  isJsonObject(json) && Object.values(json).every(isPin);
 
 const isPin = (json: unknown): boolean =>
   isJsonObject(json) &&
@@ -67,7 +68,7 @@ const isPin = (json: unknown): boolean =>
  *
  * @throws PluginError if the file cannot be written
  */
-export async function writePins(directory: string, programs: Pins): Promise<void> {
+export async function writePins(directory: string, programs: PluginLockEntries): Promise<void> {
   const sorted = (_: string, json: unknown) =>
     isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => (a < b ? -1 : 1))) : json;
   const path = resolve(directory, lockFile);

@@ -1,7 +1,7 @@
 /** @module Helpers for calling a plug-in's gRPC methods and decoding the responses. */
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
-import { PlainError } from "../../diagnostics/internal-error.ts";
-import type { Method } from "../../platform/grpc/protobuf.ts";
+import { DisplayableError } from "../../diagnostics/internal-error.ts";
+import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
 import { protocolError } from "./plugin-error.ts";
 
 /**
@@ -9,7 +9,7 @@ import { protocolError } from "./plugin-error.ts";
  *
  * @throws PluginError if the call fails
  */
-export type Send = (path: string, request: Uint8Array) => Uint8Array;
+export type GrpcRequestSender = (path: string, request: Uint8Array) => Uint8Array;
 
 export const methodName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
@@ -20,13 +20,13 @@ export const methodName = (path: string): string => path.slice(path.lastIndexOf(
  */
 export function decodeResponse<Request extends DescMessage, Response extends DescMessage>(
   plugin: string,
-  method: Method<Request, Response>,
+  method: GrpcMethod<Request, Response>,
   bytes: Uint8Array,
 ): MessageShape<Response> {
   try {
     return method.response.decode(bytes);
   } catch (error) {
-    const why = error instanceof PlainError ? `: ${error.message}` : "";
+    const why = error instanceof DisplayableError ? `: ${error.message}` : "";
     throw protocolError(plugin, `The plug-in's ${method.name} response could not be decoded${why}.`);
   }
 }

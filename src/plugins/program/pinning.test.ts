@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { PluginContext } from "../permission.ts";
+import type { PluginLoadContext } from "../permission.ts";
 import { findProgram } from "./discovery.ts";
 import { platform, writePins } from "./lock-file.ts";
 import { pinPrograms, resolvePinnedProgram } from "./pinning.ts";
@@ -24,7 +24,7 @@ const name = "conn3x-resource-x";
 /** The SHA-256 checksum of "abc", from FIPS 180-2, appendix B.1. */
 const abcChecksum = "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 let directory: string;
-let context: PluginContext;
+let context: PluginLoadContext;
 const at = (path: string) => join(directory, path);
 const install = (text: string, where = ".conn3x/plugins") => writeProgram(at(`${where}/${name}`), text);
 const pinOnOtherPlatform = () =>

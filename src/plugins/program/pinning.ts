@@ -6,11 +6,19 @@
  * try { await plugin.call(method, request); } finally { await plugin.close(); }
  */
 import { isDeepStrictEqual } from "node:util";
-import { checkPluginsAllowed, type PluginContext } from "../permission.ts";
+import { checkPluginsAllowed, type PluginLoadContext } from "../permission.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
-import { findProgram, type ProgramFile } from "./discovery.ts";
+import { findProgram, type PluginExecutable } from "./discovery.ts";
 import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
-import { lockFile, matchesPin, type Pin, type Pins, platform, readPins, writePins } from "./lock-file.ts";
+import {
+  lockFile,
+  matchesPin,
+  type PluginLockEntries,
+  type PluginLockEntry,
+  platform,
+  readPins,
+  writePins,
+} from "./lock-file.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
 /**
@@ -21,8 +29,8 @@ import { PluginError, pluginError } from "./plugin-error.ts";
  */
 export async function resolvePinnedProgram(
   name: string,
-  context: PluginContext,
-): Promise<LaunchOptions & ProgramFile> {
+  context: PluginLoadContext,
+): Promise<LaunchOptions & PluginExecutable> {
   const program = await findAllowedProgram(name, context);
   const pin = readPins(context.directory)[name];
   if (pin === undefined)
@@ -44,11 +52,11 @@ export async function resolvePinnedProgram(
  */
 export async function pinPrograms(
   names: readonly string[],
-  context: PluginContext,
+  context: PluginLoadContext,
   upgrade: boolean,
-): Promise<Pins> {
+): Promise<PluginLockEntries> {
   const before = readPins(context.directory);
-  const pins: Record<string, Pin> = {};
+  const pins: Record<string, PluginLockEntry> = {};
   for (const name of new Set(names))
     pins[name] = await resolvePin(await findAllowedProgram(name, context), before[name], upgrade);
   if (!isDeepStrictEqual(pins, before)) await writePins(context.directory, pins);
@@ -56,10 +64,10 @@ export async function pinPrograms(
 }
 
 async function resolvePin(
-  program: LaunchOptions & ProgramFile,
-  pin: Pin | undefined,
+  program: LaunchOptions & PluginExecutable,
+  pin: PluginLockEntry | undefined,
   upgrade: boolean,
-): Promise<Pin> {
+): Promise<PluginLockEntry> {
   if (pin !== undefined && !upgrade) {
     if (matchesPin(pin, program.checksum)) return pin;
     throw createMismatchError(program, pin);
@@ -76,8 +84,8 @@ async function resolvePin(
 
 async function findAllowedProgram(
   name: string,
-  context: PluginContext,
-): Promise<LaunchOptions & ProgramFile> {
+  context: PluginLoadContext,
+): Promise<LaunchOptions & PluginExecutable> {
   const settings = checkPluginsAllowed([name], context) ?? readSettings(context.directory);
   if (!("programs" in settings)) throw new PluginError(settings);
   const found = await findProgram(name, context);
@@ -85,8 +93,8 @@ async function findAllowedProgram(
 }
 
 function createMismatchError(
-  { name, path, checksum }: LaunchOptions & ProgramFile,
-  { version, checksums }: Pin,
+  { name, path, checksum }: LaunchOptions & PluginExecutable,
+  { version, checksums }: PluginLockEntry,
 ): PluginError {
   const pinned =
     checksums[platform] ?? `no checksum for ${platform}, only for ${Object.keys(checksums).join(", ")}`;

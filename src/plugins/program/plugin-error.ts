@@ -1,9 +1,9 @@
 /** @module Defines the errors that report a failure of an executable plug-in. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
+import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 
-export class PluginError extends ExternalCodeError {
+export class PluginError extends ThirdPartyCodeError {
   /**
    * Creates an error from a diagnostic.
    *

@@ -5,29 +5,29 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { type PemCertificate, selfSignedCertificate } from "../../platform/grpc/certificate.ts";
-import { type CallResult, unaryCall } from "../../platform/grpc/client.ts";
-import type { Method } from "../../platform/grpc/protobuf.ts";
+import { type GrpcCallResult, unaryCall } from "../../platform/grpc/client.ts";
+import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
 import { type PluginChildProcess, startChild } from "./child.ts";
 import { connectToPlugin } from "./connection.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
 import { type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import { decodeResponse, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
-import { Supervisor } from "./supervisor.ts";
+import { PluginSupervisor } from "./supervisor.ts";
 
 /** The version and environment variables that a plug-in declares in its handshake. */
-type Manifest = Omit<Handshake, "address">;
+type PluginManifest = Omit<Handshake, "address">;
 
 export interface PluginProcess {
   readonly pid: number;
-  readonly manifest: Manifest;
+  readonly manifest: PluginManifest;
   /**
    * Calls a gRPC method. Calls may overlap, and the timeout of each starts when it is sent.
    *
    * @throws PluginError if the call fails
    */
   call<Request extends DescMessage, Response extends DescMessage>(
-    method: Method<Request, Response>,
+    method: GrpcMethod<Request, Response>,
     request: NoInfer<MessageInitShape<Request>>,
   ): Promise<MessageShape<Response>>;
   /** Calls a gRPC method with an encoded request and returns the encoded response. */
@@ -63,7 +63,7 @@ export async function startPluginWithCertificate(
     CONN3X_PLUGIN_CERTIFICATE: certificate.certificatePem,
     CONN3X_PLUGIN_KEY: certificate.privateKeyPem,
   });
-  const supervisor = new Supervisor(launch, child);
+  const supervisor = new PluginSupervisor(launch, child);
   const started = supervisor.watch("startup", async () => {
     const { address, ...manifest } = parseHandshake(await child.firstLine, launch, child.directory);
     supervisor.markStarted();
@@ -98,7 +98,7 @@ export async function startPluginWithCertificate(
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function readManifest(launch: LaunchOptions): Promise<Manifest> {
+export async function readManifest(launch: LaunchOptions): Promise<PluginManifest> {
   const { manifest, close } = await startPlugin(restrictEnvironment(launch, []));
   await close();
   return manifest;
@@ -108,14 +108,14 @@ export async function readManifest(launch: LaunchOptions): Promise<Manifest> {
  * Delays reporting a failed call. This gives the process supervisor time to report the root cause instead, such as a
  * crash that broke the connection.
  */
-const waitForSupervisor = (result: CallResult, child: PluginChildProcess): Promise<unknown> =>
+const waitForSupervisor = (result: GrpcCallResult, child: PluginChildProcess): Promise<unknown> =>
   result.is === "broken" ? Promise.race([child.ended, sleep(5000, undefined, { ref: false })]) : nextTurn();
 
 function callError(
   name: string,
   method: string,
-  result: Exclude<CallResult, { is: "answer" }>,
-  supervisor: Supervisor,
+  result: Exclude<GrpcCallResult, { is: "answer" }>,
+  supervisor: PluginSupervisor,
 ): PluginError {
   switch (result.is) {
     case "status":

@@ -7,7 +7,7 @@ import type { PluginChildProcess } from "./child.ts";
 import type { LaunchOptions } from "./launch-options.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 
-export class Supervisor {
+export class PluginSupervisor {
   readonly #launch: LaunchOptions;
   readonly #child: PluginChildProcess;
   readonly #waiting = new Set<{ readonly during: string; readonly reject: (error: PluginError) => void }>();

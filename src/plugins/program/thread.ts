@@ -3,15 +3,15 @@
  */
 import { workerData } from "node:worker_threads";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
-import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
+import type { PluginWorkerData, PluginWorkerReply, PluginWorkerRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWithCertificate } from "./plugin-process.ts";
 
-const { launch, certificate, port, completedCalls } = workerData as ThreadData;
+const { launch, certificate, port, completedCalls } = workerData as PluginWorkerData;
 const started = startPluginWithCertificate(launch, certificate);
 
 async function reply<T>(work: Promise<T>): Promise<void> {
-  const message: Reply<T> = await work.then(
+  const message: PluginWorkerReply<T> = await work.then(
     (value) => ({ value }),
     (error: unknown) => ({
       fault: internalErrorDiagnostic(error),
@@ -27,7 +27,7 @@ port.once("close", async () => {
   // In a worker, `process.exit` ends only the current thread.
   process.exit();
 });
-port.on("message", async ({ path, request }: ThreadRequest) => {
+port.on("message", async ({ path, request }: PluginWorkerRequest) => {
   // Copy the bytes, because posting a view would clone its entire underlying buffer.
   await reply(started.then(async ({ send }) => new Uint8Array(await send(path, request))));
   Atomics.add(completedCalls, 0, 1);

@@ -2,8 +2,8 @@
 import { type DescMessage, isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Method } from "../../platform/grpc/protobuf.ts";
-import { decodeResponse, type Send } from "../program/method.ts";
+import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
+import { decodeResponse, type GrpcRequestSender } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
 import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 
@@ -14,7 +14,7 @@ import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 export class InvalidResponseError extends Error {}
 
 /** An error that a plug-in deliberately returned in the `error` field of a response. */
-export class ReportedError extends PluginError {}
+export class PluginReportedError extends PluginError {}
 
 /**
  * Calls a method of a resource plug-in and returns the converted response.
@@ -23,13 +23,13 @@ export class ReportedError extends PluginError {}
  * @throws PluginError if the call fails, or if the response is an error or is invalid
  */
 export type PluginCaller = <Request extends DescMessage, Response extends DescMessage, Result>(
-  method: Method<Request, Response>,
+  method: GrpcMethod<Request, Response>,
   request: NoInfer<MessageInitShape<Request>>,
   read: (response: NoInfer<MessageShape<Response>>) => Result,
 ) => Result;
 
 export const createCaller =
-  (plugin: string, send: Send): PluginCaller =>
+  (plugin: string, send: GrpcRequestSender): PluginCaller =>
   (method, request, read) => {
     const response = decodeResponse(plugin, method, send(method.path, method.request.encode(request)));
     if ("error" in response && isMessage(response.error, ErrorSchema))
@@ -46,7 +46,7 @@ function toReportedError(plugin: string, { summary, detail, hostUnsafe }: WireEr
   const warning = hostUnsafe
     ? " The plug-in reports that the host is in an unsafe state. Inspect the host before you continue."
     : "";
-  return new ReportedError(
+  return new PluginReportedError(
     errorDiagnostic(
       "plugin-error",
       `Plug-in ${plugin}: ${sanitizeLine(summary)}`,

@@ -4,7 +4,7 @@
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Identifier } from "../../resources/framework/kind.ts";
+import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
 import {
   buildHostResourceSchema,
   onRemove,
@@ -20,17 +20,17 @@ import { isKindName } from "../plugin-kinds.ts";
 import { InvalidResponseError } from "./client.ts";
 import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
 import { type DeclaredAttributes, decodeAttributeValue, requireAttribute } from "./responses.ts";
-import { type OptionalMethod, optionalMethods } from "./service.ts";
+import { type OptionalPluginMethod, optionalMethods } from "./service.ts";
 import { intactAttributes, intactName } from "./write-only.ts";
 
 export interface KindDeclaration {
   readonly schema: ResourceSchema;
   readonly ownAttributes: DeclaredAttributes;
-  readonly id: Identifier;
+  readonly id: InstanceIdBuilder;
   /** The names of the attributes that are passed to the Query and Parse methods. */
   readonly queried: readonly string[];
   readonly exclusive?: (object: PlainObject) => string;
-  readonly has: (method: OptionalMethod) => boolean;
+  readonly has: (method: OptionalPluginMethod) => boolean;
 }
 
 const occupiesAnyFileType: Occupies = () => ({ fileType: "anything", followsLinks: false });
@@ -90,7 +90,9 @@ function checkNames(
     );
   for (const name of response.attributes.flatMap(({ follows }) => follows))
     requireAttribute(ownAttributes, name);
-  const unknown = response.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));
+  const unknown = response.optionalMethods.find(
+    (name) => !optionalMethods.includes(name as OptionalPluginMethod),
+  );
   if (unknown !== undefined)
     throw new InvalidResponseError(`lists ${quoted(unknown)}, which is not an optional method`);
 }

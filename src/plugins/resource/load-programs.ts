@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
-import type { PluginContext } from "../permission.ts";
+import type { PluginLoadContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import { startBlockingPlugin } from "../program/blocking-plugin.ts";
-import type { Send } from "../program/method.ts";
+import type { GrpcRequestSender } from "../program/method.ts";
 import { resolvePinnedProgram } from "../program/pinning.ts";
 import { createProgramKind } from "./program-kind.ts";
 
@@ -15,7 +15,7 @@ import { createProgramKind } from "./program-kind.ts";
  */
 export async function loadPrograms(
   names: readonly string[],
-  context: PluginContext,
+  context: PluginLoadContext,
   set: PluginSet,
 ): Promise<readonly Diagnostic[]> {
   try {
@@ -43,7 +43,7 @@ const entryBytes = 300;
  * Memoizes `send`. This is safe because plug-in methods are pure functions, and it saves time because the same request
  * often recurs for other hosts and during the apply.
  */
-export function withResponseCache(send: Send): Send {
+export function withResponseCache(send: GrpcRequestSender): GrpcRequestSender {
   const responses = new Map<string, Uint8Array>();
   let size = 0;
   return (path, request) => {

@@ -4,9 +4,9 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { InvalidResponseError, type PluginCaller, ReportedError } from "./client.ts";
+import { InvalidResponseError, type PluginCaller, PluginReportedError } from "./client.ts";
 import type { KindDeclaration } from "./declaration.ts";
-import type { ProgramKind } from "./read-hooks.ts";
+import type { ExecutablePluginKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
 import type {
   Operation as WireOperation,
@@ -20,7 +20,7 @@ export function createOperationHooks(
   call: PluginCaller,
   { schema, id }: KindDeclaration,
   isOurs: (facts: string, object: PlainObject) => boolean,
-): Pick<ProgramKind, "operate" | "remove"> {
+): Pick<ExecutablePluginKind, "operate" | "remove"> {
   const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
     do: "refuse",
     code: "host-read-failed",
@@ -36,7 +36,7 @@ export function createOperationHooks(
       try {
         return call(service.operate, request, decodeOperations);
       } catch (error) {
-        if (!(error instanceof ReportedError)) throw error;
+        if (!(error instanceof PluginReportedError)) throw error;
         // Defer the error to the apply instead of failing the plan. The plan also calls Operate, but the cause of the
         // error may be gone by the apply, for example because an earlier step removes a conflicting resource.
         const { code, summary, detail } = error.diagnostic;

@@ -12,7 +12,7 @@ import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { InvalidResponseError, type PluginCaller } from "./client.ts";
 import type { KindDeclaration } from "./declaration.ts";
-import type { ProgramKind } from "./read-hooks.ts";
+import type { ExecutablePluginKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
   DiagnosticsResponse,
@@ -25,10 +25,10 @@ import { actions, service } from "./service.ts";
 export function createPlanningHooks(
   call: PluginCaller,
   { schema, ownAttributes, has }: KindDeclaration,
-): Pick<ProgramKind, "check" | "plan" | "changed" | "planCheck"> {
+): Pick<ExecutablePluginKind, "check" | "plan" | "changed" | "planCheck"> {
   const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
     diagnostics.map((one) => decodeDiagnostic(ownAttributes, one));
-  const planCheck: ProgramKind["planCheck"] = (object, found, context) => {
+  const planCheck: ExecutablePluginKind["planCheck"] = (object, found, context) => {
     const request = {
       planned: encodeObject(schema, object),
       found: encodeReadResult(found),

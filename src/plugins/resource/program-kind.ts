@@ -3,13 +3,13 @@
  * makes a gRPC call to the plug-in.
  */
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { Send } from "../program/method.ts";
+import type { GrpcRequestSender } from "../program/method.ts";
 import { createCaller } from "./client.ts";
 import { parseDeclaration } from "./declaration.ts";
 import { getPluginKindName } from "./kind-name.ts";
 import { createOperationHooks } from "./operation-hooks.ts";
 import { createPlanningHooks } from "./planning-hooks.ts";
-import { createReadHooks, type ProgramKind } from "./read-hooks.ts";
+import { createReadHooks, type ExecutablePluginKind } from "./read-hooks.ts";
 import { service } from "./service.ts";
 
 /**
@@ -17,13 +17,13 @@ import { service } from "./service.ts";
  *
  * @throws PluginError if the plug-in's name or schema is invalid. The hooks also throw this error if a call fails.
  */
-export function createProgramKind(program: string, send: Send): Kind {
+export function createProgramKind(program: string, send: GrpcRequestSender): Kind {
   const name = getPluginKindName(program);
   const call = createCaller(program, send);
   const declaration = call(service.getSchema, {}, parseDeclaration);
   const { schema, id, ownAttributes, exclusive } = declaration;
   const reading = createReadHooks(call, declaration);
-  const kind: ProgramKind = {
+  const kind: ExecutablePluginKind = {
     role: "step",
     name,
     type: `conn3x_${name}`,

@@ -18,7 +18,7 @@ import { type DeclaredAttributes, parseAttributes, requireShellSafe } from "./re
 import { service, type WireValue } from "./service.ts";
 import { findMissingSecrets, fingerprint } from "./write-only.ts";
 
-export type ProgramKind = StepKind<string, WireValue>;
+export type ExecutablePluginKind = StepKind<string, WireValue>;
 
 /**
  * The marker that is printed after a query script succeeds. Without it, the empty output of a failed script could be
@@ -51,7 +51,7 @@ export function createReadHooks(call: PluginCaller, declaration: KindDeclaration
     fingerprint,
     exists: (facts, object) => observed(facts, object) !== undefined,
     ...(has("Import") && { imported }),
-  } satisfies Partial<ProgramKind>;
+  } satisfies Partial<ExecutablePluginKind>;
 }
 
 const createFactQuery = (

@@ -15,7 +15,7 @@ import { InvalidResponseError } from "./client.ts";
 /** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every resource type. */
 export type DeclaredAttributes = ReadonlyMap<string, AttributeSchema>;
 
-type Flag = "computed" | "observed" | "identity";
+type AttributeFlagName = "computed" | "observed" | "identity";
 
 /**
  * Returns the schema of an attribute that the plug-in declares.
@@ -25,7 +25,7 @@ type Flag = "computed" | "observed" | "identity";
 export function requireAttribute(
   ownAttributes: DeclaredAttributes,
   name: string,
-  flag?: Flag,
+  flag?: AttributeFlagName,
 ): AttributeSchema {
   const attribute = ownAttributes.get(name);
   if (attribute === undefined)
@@ -49,7 +49,11 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
  * Parses a JSON object of attribute values from a plug-in. Every attribute must be declared with `flag` in the
  * plug-in's schema. An empty string is treated as `{}`.
  */
-export function parseAttributes(text: string, ownAttributes: DeclaredAttributes, flag: Flag): PlainObject {
+export function parseAttributes(
+  text: string,
+  ownAttributes: DeclaredAttributes,
+  flag: AttributeFlagName,
+): PlainObject {
   const json = tryParseJson(text || "{}");
   if (!isJsonObject(json))
     throw new InvalidResponseError("contains attributes that are not encoded as a JSON object");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { DescMessage } from "@bufbuild/protobuf";
 import protobuf from "protobufjs";
 import { expect, test, vi } from "vitest";
-import type { Codec } from "../../platform/grpc/protobuf.ts";
+import type { ProtobufCodec } from "../../platform/grpc/protobuf.ts";
 import { withResponseCache } from "./load-programs.ts";
 import { service } from "./service.ts";
 import { protoFile } from "./testing/fake-kind.ts";
@@ -27,7 +27,7 @@ test.each(root.lookupService("Resource").methodsArray)(
     const { request, response } = Object.values(service).find(
       ({ path }) => path === `/conn3x.resource.v1.Resource/${method.name}`,
     )!;
-    const sides: [Codec<DescMessage>, protobuf.Type][] = [
+    const sides: [ProtobufCodec<DescMessage>, protobuf.Type][] = [
       [request, method.resolvedRequestType!],
       [response, method.resolvedResponseType!],
     ];

@@ -15,7 +15,7 @@ export type WireValue = {
 export const actions = [undefined, "none", "update", "replace"] as const;
 
 export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import"] as const;
-export type OptionalMethod = (typeof optionalMethods)[number];
+export type OptionalPluginMethod = (typeof optionalMethods)[number];
 
 /**
  * The gRPC methods of a resource plug-in. Responses with unknown fields are rejected, because silently ignoring a field

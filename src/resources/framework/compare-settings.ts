@@ -14,10 +14,10 @@ import {
   type SettingName,
 } from "./typed-settings.ts";
 
-type Comparable<S> = NoInfer<Partial<Planned<S>> | Partial<Desired<S>>>;
+type ComparableSettings<S> = NoInfer<Partial<Planned<S>> | Partial<Desired<S>>>;
 
 /** Untyped setting values. The comparisons use this type internally because they treat all settings alike. */
-type AnyValues = Readonly<Record<string, Plain | Ignored | undefined>>;
+type UntypedSettingValues = Readonly<Record<string, Plain | Ignored | undefined>>;
 
 /**
  * Returns the names of the settings whose value on the host is not equivalent to the configured value. A null setting
@@ -26,13 +26,13 @@ type AnyValues = Readonly<Record<string, Plain | Ignored | undefined>>;
  */
 export function findDifferingSettings<S extends SettingDeclarations>(
   declarations: S,
-  settings: Comparable<S>,
+  settings: ComparableSettings<S>,
   found: NoInfer<PartialValues<S>>,
 ): readonly SettingName<S>[] {
-  return Object.entries(found as AnyValues)
+  return Object.entries(found as UntypedSettingValues)
     .filter(([name, actual]) => {
       const { default: defaultValue = null, equivalent } = declarations[name]!;
-      const desired = (settings as AnyValues)[name] ?? defaultValue;
+      const desired = (settings as UntypedSettingValues)[name] ?? defaultValue;
       if (actual === undefined || desired === ignored || isDeepStrictEqual(desired, actual)) return false;
       return desired === null || actual === null || equivalent?.(desired, actual as Plain) !== true;
     })
@@ -45,12 +45,12 @@ export function findDifferingSettings<S extends SettingDeclarations>(
  */
 export function findUnmetSettings<S extends SettingDeclarations>(
   declarations: S,
-  settings: Comparable<S>,
+  settings: ComparableSettings<S>,
   found: NoInfer<PartialValues<S>>,
 ): readonly SettingName<S>[] {
-  const managed = Object.entries(found as AnyValues).flatMap(([name, actual]) => {
+  const managed = Object.entries(found as UntypedSettingValues).flatMap(([name, actual]) => {
     const { default: defaultValue = null } = declarations[name]!;
-    const desired = (settings as AnyValues)[name] ?? defaultValue;
+    const desired = (settings as UntypedSettingValues)[name] ?? defaultValue;
     return desired === null || desired === ignored || hasUnknown(desired)
       ? []
       : [[name, actual ?? defaultValue]];
@@ -64,12 +64,12 @@ export function findUnmetSettings<S extends SettingDeclarations>(
  */
 export function observedValues<S extends SettingDeclarations>(
   declarations: S,
-  settings: Comparable<S>,
+  settings: ComparableSettings<S>,
   found: NoInfer<PartialValues<S>>,
 ): PartialValues<S> {
   const unpopulated = Object.keys(found).filter(
     (name) =>
-      (settings as AnyValues)[name] === null &&
+      (settings as UntypedSettingValues)[name] === null &&
       (declarations[name]!.computed || declarations[name]!.required),
   );
   return pick(found, [...unpopulated, ...findUnmetSettings(declarations, settings, found)]);
@@ -81,7 +81,7 @@ export function observedValues<S extends SettingDeclarations>(
  */
 export const driftedValues = <S extends SettingDeclarations>(
   declarations: S,
-  settings: Comparable<S>,
+  settings: ComparableSettings<S>,
   ...sources: readonly NoInfer<PartialValues<S>>[]
 ): PartialValues<S> =>
   Object.assign(
@@ -92,4 +92,4 @@ export const driftedValues = <S extends SettingDeclarations>(
   );
 
 const pick = <S>(values: PartialValues<S>, names: readonly string[]): PartialValues<S> =>
-  Object.fromEntries(names.map((name) => [name, (values as AnyValues)[name]])) as PartialValues<S>;
+  Object.fromEntries(names.map((name) => [name, (values as UntypedSettingValues)[name]])) as PartialValues<S>;

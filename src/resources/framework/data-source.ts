@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { definedMembers, RequestBuilder, withoutUndefined } from "./definition-members.ts";
+import { definedMembers, HookRequestBuilder, withoutUndefined } from "./definition-members.ts";
 import type { FactQuery } from "./fact-query.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";
@@ -40,7 +40,7 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
 }
 
 /** The request that the hooks of a data source receive. */
-export interface DataRequest<S, F> extends IsSetAccessor<S> {
+export interface DataSourceHookRequest<S, F> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   readonly facts: F;
 }
@@ -55,13 +55,15 @@ export interface DataSourceDefinition<S, F, Q extends Plain, N extends string> e
    * Returns the operations to run after the host has been read, such as running the user's command or failing with an
    * error.
    */
-  readonly run?: (request: DataRequest<NoInfer<S>, NoInfer<F>>) => readonly Operation[];
+  readonly run?: (request: DataSourceHookRequest<NoInfer<S>, NoInfer<F>>) => readonly Operation[];
   /**
    * Returns the computed attributes. Omitted attributes are null. `responses` holds one response per operation from
    * {@link run}.
    */
   readonly result: (
-    request: DataRequest<NoInfer<S>, NoInfer<F>> & { readonly responses: readonly CommandResponse[] },
+    request: DataSourceHookRequest<NoInfer<S>, NoInfer<F>> & {
+      readonly responses: readonly CommandResponse[];
+    },
   ) => ReturnedValues<NoInfer<S>, N>;
 }
 
@@ -70,8 +72,8 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
   definition: DataSourceDefinition<S, F, Q, N>,
 ): DataSource {
   const { name, description, example, settings, validate, query, run, result } = definition;
-  const requests = new RequestBuilder<S>(settings);
-  const request = (config: PlainObject, facts: F): DataRequest<S, F> => ({
+  const requests = new HookRequestBuilder<S>(settings);
+  const request = (config: PlainObject, facts: F): DataSourceHookRequest<S, F> => ({
     settings: requests.settings.typed(config),
     isSet: requests.isSet(config),
     facts,

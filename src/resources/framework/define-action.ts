@@ -1,7 +1,7 @@
 /** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
 import type { PlainObject } from "../../values/plain.ts";
-import { commonMembers, definedMembers, RequestBuilder } from "./definition-members.ts";
+import { commonMembers, definedMembers, HookRequestBuilder } from "./definition-members.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { Operation } from "./operation.ts";
 import { buildHostResourceSchema } from "./settings.ts";
@@ -71,7 +71,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
  */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
   const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
-  const requests = new RequestBuilder<S>(settings);
+  const requests = new HookRequestBuilder<S>(settings);
   const typed = (object: PlainObject): Settings<S> => requests.settings.typed(object);
   const { check } = plan;
   return definedMembers<ActionKind>({

@@ -12,8 +12,8 @@ import {
   buildIdentifier,
   commonMembers,
   definedMembers,
+  HookRequestBuilder,
   KindDefinitionError,
-  RequestBuilder,
   withoutUndefined,
 } from "./definition-members.ts";
 import type { DifferenceHooks } from "./differences.ts";
@@ -50,7 +50,7 @@ export function defineStep<
   A = never,
   N extends string = never,
 >(definition: StepDefinition<S, F, Q, A, N>): StepKind<unknown, Plain> {
-  const requests = new RequestBuilder<S>(definition.settings);
+  const requests = new HookRequestBuilder<S>(definition.settings);
   const type = `conn3x_${definition.name}`;
   const kind = definedMembers<StepKind<F, Q>>({
     role: "step",
@@ -82,7 +82,9 @@ export const reportReadFailure =
   ({ failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
     phase === "plan" && failure === notKnownYet ? [] : [readFailureRefusal(`The ${noun}`, failure)];
 
-type Members<F, Q extends Plain> = { readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined };
+type OptionalStepKindProperties<F, Q extends Plain> = {
+  readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined;
+};
 
 function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
   name,
@@ -113,8 +115,8 @@ const factsIfPresent = <F>(found: ReadResult<F>): F | undefined =>
 
 function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { name, settings, occupies }: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
-): Members<F, Q> {
+  requests: HookRequestBuilder<S>,
+): OptionalStepKindProperties<F, Q> {
   const { id, lock, members, provides, removes, displaces, createsContainer } = occupies;
   const withDeclared = members?.withDeclared;
   return {
@@ -141,8 +143,8 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, import: importHooks }: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
-): Members<F, Q> {
+  requests: HookRequestBuilder<S>,
+): OptionalStepKindProperties<F, Q> {
   const { query, followUp, exists, isPresent, values, exactNames, fingerprint, isUnconfirmed } = read;
   const readRequest = (facts: F, object: PlainObject) => ({
     settings: requests.stored(object),
@@ -177,7 +179,7 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function differenceHooks<S extends SettingDeclarations, F>(
   hooks: NonNullable<ReadHooks<S, F, Plain, never>["differences"]>,
-  requests: RequestBuilder<S>,
+  requests: HookRequestBuilder<S>,
 ): DifferenceHooks<F> {
   const untyped: Record<string, DifferenceHooks<F>[string]> = {};
   for (const name in hooks)
@@ -192,8 +194,8 @@ function differenceHooks<S extends SettingDeclarations, F>(
 
 function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { plan = {} }: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
-): Members<F, Q> {
+  requests: HookRequestBuilder<S>,
+): OptionalStepKindProperties<F, Q> {
   const { localTree, needs, sideEffects, contents, predict } = plan;
   return {
     localTree: localTree && ((config) => localTree(requests.config(config))),
@@ -220,8 +222,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
  */
 function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   definition: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
-): Members<F, Q> {
+  requests: HookRequestBuilder<S>,
+): OptionalStepKindProperties<F, Q> {
   const { name, read, preconditions, plan } = definition;
   const onFailure = read.onFailure ?? reportReadFailure(name.replaceAll("_", " "));
 
@@ -311,8 +313,8 @@ const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
 
 function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { removal = {} }: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
-): Members<F, Q> {
+  requests: HookRequestBuilder<S>,
+): OptionalStepKindProperties<F, Q> {
   const { keepsByDefault, asSettings, checkLeftovers, dataLoss } = removal;
   const { onDelete, onApply } = dataLoss ?? {};
   return {
@@ -331,9 +333,9 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, execution = {} }: StepDefinition<S, F, Q, A>,
-  requests: RequestBuilder<S>,
+  requests: HookRequestBuilder<S>,
   type: string,
-): Members<F, Q> {
+): OptionalStepKindProperties<F, Q> {
   const { batch, result, started, explainMismatch } = execution;
   const applied = (object: PlainObject, prior: PlainObject | undefined) => ({
     settings: requests.stored(object),
@@ -361,7 +363,7 @@ function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function batchMember<S extends SettingDeclarations, F>(
   { group, predict, merge }: BatchHooks<S, F>,
-  requests: RequestBuilder<S>,
+  requests: HookRequestBuilder<S>,
   type: string,
 ): StepBatching<F> {
   const typed = <T extends BatchStep<F>>(step: T): Omit<T, "desired"> & { desired: Stored<S> } => ({

@@ -6,7 +6,7 @@
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
-import type { Identifier, Kind } from "./kind.ts";
+import type { InstanceIdBuilder, Kind } from "./kind.ts";
 import type { PlanDisplay } from "./plan-display.ts";
 import { reservedSettingNames } from "./settings.ts";
 import type {
@@ -48,7 +48,7 @@ function checkDeclarations(kindName: string, settings: SettingDeclarations): voi
 }
 
 /** Converts the provider's untyped values into the typed request arguments that hooks receive. */
-export class RequestBuilder<S extends SettingDeclarations> {
+export class HookRequestBuilder<S extends SettingDeclarations> {
   readonly settings: SettingsConverter<S>;
 
   constructor(declarations: S) {
@@ -97,7 +97,7 @@ export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | un
 export const withoutUndefined = <S>(values: PartialValues<S>): PlainObject =>
   definedMembers<PlainObject>(values as PlainObject);
 
-type CommonMembers = Pick<
+type CommonKindProperties = Pick<
   Kind,
   "name" | "example" | "check" | "localFiles" | "plan" | "changed" | "title" | "shown"
 >;
@@ -112,8 +112,8 @@ export function commonMembers<S extends SettingDeclarations>(
     readonly plan?: Pick<PlanHooks<S, never, never>, "modify" | "decide">;
     readonly display?: DisplayHooks<S>;
   },
-  requests: RequestBuilder<S>,
-): CommonMembers {
+  requests: HookRequestBuilder<S>,
+): CommonKindProperties {
   const {
     name,
     example,
@@ -125,7 +125,7 @@ export function commonMembers<S extends SettingDeclarations>(
   // The cast is safe because the diff validates every name against the schema at run time. The type parameter only adds
   // the same check at compile time.
   const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
-  return definedMembers<CommonMembers>({
+  return definedMembers<CommonKindProperties>({
     name,
     example,
     check: validate && ((config) => validate(requests.config(config)) ?? []),
@@ -142,7 +142,7 @@ export function commonMembers<S extends SettingDeclarations>(
 
 function displayMember<S extends SettingDeclarations>(
   { details, hidden, names, json, condition, drift, removal }: DisplayHooks<S>,
-  requests: RequestBuilder<S>,
+  requests: HookRequestBuilder<S>,
 ): PlanDisplay {
   const displayed = (object: PlainObject): Displayed<S> =>
     Object.keys(object).length === 0 ? {} : requests.settings.typed(object);
@@ -167,8 +167,8 @@ export function buildIdentifier<S extends SettingDeclarations, F>(
   kindName: string,
   settings: S,
   { from, format, canonical, equivalent, alias, presumed }: IdHooks<S, F>,
-  requests: RequestBuilder<S>,
-): Identifier {
+  requests: HookRequestBuilder<S>,
+): InstanceIdBuilder {
   for (const [name, { required, identity }] of Object.entries(settings)) {
     if (required && identity && !from.includes(name))
       throw new KindDefinitionError(
@@ -179,7 +179,7 @@ export function buildIdentifier<S extends SettingDeclarations, F>(
     settings: requests.stored(object),
     isSet: requests.isSet(object),
   });
-  return definedMembers<Identifier>({
+  return definedMembers<InstanceIdBuilder>({
     from,
     of: (object) => format(identified(object)),
     canonical: canonical && ((object, facts) => canonical({ ...identified(object), facts: facts as F })),

@@ -17,10 +17,13 @@ export const driftList = <N extends string>(follows: readonly N[], description: 
  * Returns one plan line for each {@link driftList} entry that the apply will revert. If a list is sensitive, its
  * argument is a placeholder string.
  */
-export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly PlanDetail[] =>
+export const listRevertedDrift = (
+  before: DisplayedDriftList,
+  after: DisplayedDriftList,
+): readonly PlanDetail[] =>
   knownStrings(after).length > 0 ? [] : knownStrings(before).map((text) => ["~", text]);
 
-type DisplayedList = readonly string[] | string | null | undefined;
+type DisplayedDriftList = readonly string[] | string | null | undefined;
 
 /** The maximum number of entries in a {@link driftList} that are stored and displayed. */
 const maxListedNames = 15;

@@ -67,7 +67,7 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * Expresses the read in terms of queries that other resource types also use, so that a single process can read the
    * files of all of them, for example. Reads immediately before a change still use `buildScript` and `parse`.
    */
-  readonly split?: (subject: S) => SplitQuery<F>;
+  readonly split?: (subject: S) => CompositeFactQuery<F>;
   /**
    * Returns the maximum response size in bytes for the given number of objects. Set it if file contents can exceed the
    * default limit.
@@ -87,21 +87,21 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
  * A query that several resource types can share, such as the query for file metadata. All of their lookups are combined
  * into one script.
  */
-export type Query<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
+export type SharedFactQuery<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
 
 /** A request to read one item, such as a path, through a shared query. */
-export interface Lookup<F> {
-  readonly query: Query<F, Plain>;
+export interface SharedQueryLookup<F> {
+  readonly query: SharedFactQuery<F, Plain>;
   readonly subject: Plain;
 }
 
 /**
  * Describes how to read one object through shared queries. It lists the lookups to perform and combines their results.
  */
-export interface SplitQuery<F> {
-  readonly lookups: readonly Lookup<unknown>[];
+export interface CompositeFactQuery<F> {
+  readonly lookups: readonly SharedQueryLookup<unknown>[];
   /** Combines the results into the object's facts. The callback returns the result for one of the {@link lookups}. */
-  readonly join: (getResult: <A>(lookup: Lookup<A>) => ReadResult<A>) => ReadResult<F>;
+  readonly join: (getResult: <A>(lookup: SharedQueryLookup<A>) => ReadResult<A>) => ReadResult<F>;
 }
 
 /**
@@ -170,14 +170,14 @@ export const emptyQuery: FactQuery<null, null, unknown> = {
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
 };
 
-/** Creates a request to read one item, such as a path, through a shared query. See {@link SplitQuery.lookups}. */
-export const lookup = <F, S extends Plain>(query: Query<F, S>, subject: S): Lookup<F> =>
-  ({ query, subject }) as unknown as Lookup<F>;
+/** Creates a request to read one item, such as a path, through a shared query. See {@link CompositeFactQuery.lookups}. */
+export const lookup = <F, S extends Plain>(query: SharedFactQuery<F, S>, subject: S): SharedQueryLookup<F> =>
+  ({ query, subject }) as unknown as SharedQueryLookup<F>;
 
 /** Returns a {@link FactQuery.split} function for a kind whose facts come directly from one shared query. */
 export const useSharedQuery =
-  <F, S extends Plain>(query: Query<F, S>) =>
-  (subject: S): SplitQuery<F> => {
+  <F, S extends Plain>(query: SharedFactQuery<F, S>) =>
+  (subject: S): CompositeFactQuery<F> => {
     const only = lookup(query, subject);
     return { lookups: [only], join: (answer) => answer(only) };
   };

@@ -11,7 +11,7 @@ import type { ChangeContext, ChangeHookInput } from "../../revision/decide.ts";
 import type { ChangeAction, ContentChange } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import type { Members } from "../../values/schema/members.ts";
+import type { EntryTrackingHooks } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { DifferenceHooks } from "./differences.ts";
 import type { FactQuery, FollowUpQuery, ReadResult } from "./fact-query.ts";
@@ -22,7 +22,7 @@ import type { PlanDisplay } from "./plan-display.ts";
 import type { StepBatching } from "./step-batch.ts";
 
 /** Computes the `id` of an instance, which identifies its object on the host and names it in messages. */
-export interface Identifier {
+export interface InstanceIdBuilder {
   /** The attributes that the id is built from. The id is known as soon as all of them are known. */
   readonly from: readonly string[];
   readonly of: (object: PlainObject) => string;
@@ -72,7 +72,7 @@ export type LocalFiles = ReadonlyMap<string, LocalFile>;
  *
  * @template F the facts about the object
  */
-export type Requirement<F = unknown> = AccountRequirement | SpaceRequirement<F>;
+export type Requirement<F = unknown> = AccountRequirement | DiskSpaceRequirement<F>;
 
 /** A requirement that a user or group exists on the host. */
 export interface AccountRequirement {
@@ -88,7 +88,7 @@ export interface AccountRequirement {
 }
 
 /** A requirement for free disk space on the host. */
-export interface SpaceRequirement<F = unknown> {
+export interface DiskSpaceRequirement<F = unknown> {
   readonly type: "space";
   /** The path of the file that will occupy the space. */
   readonly path: string;
@@ -118,7 +118,7 @@ interface KindBase {
    */
   readonly example?: string;
   readonly schema: ResourceSchema;
-  readonly id: Identifier;
+  readonly id: InstanceIdBuilder;
   /** Returns the label that follows the kind's name in a plan, such as `nginx reload`. Defaults to the id. */
   readonly title?: (object: PlainObject) => string;
   /** Options for displaying the object in a circuit plan. */
@@ -225,7 +225,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * Enables per-item tracking for a list resource, such as a list of SSH keys. Each item can then be adopted or moved
    * to another step individually.
    */
-  readonly members?: Members<F>;
+  readonly members?: EntryTrackingHooks<F>;
   /**
    * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
    * steps are then allowed to remove those objects as a side effect.

@@ -3,7 +3,7 @@
  * `src/host/ssh`.
  */
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import type { PutRequest } from "../../host/shell/put-request.ts";
+import type { PutFileRequest } from "../../host/shell/put-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 
 /** One action that Conn3x performs on a host on behalf of a kind. */
@@ -33,7 +33,7 @@ export const keptResponse = "kept";
 export const reportKept: Script = script`printf ${keptResponse}`;
 
 /** Writes a complete file atomically and verifies its content. */
-export interface PutOperation extends PutRequest {
+export interface PutOperation extends PutFileRequest {
   readonly do: "put";
   readonly content: Buffer | LocalContent;
   /** Whether the write may run in parallel with adjacent operations that are also `concurrent`. Defaults to false. */

@@ -9,7 +9,7 @@ export function hasUnknown(value: Plain | undefined): boolean {
 }
 
 /** The type `T` without unknown values, also in the elements of a list or map. */
-export type Known<T> = T extends Unknown
+export type WithoutUnknowns<T> = T extends Unknown
   ? never
   : T extends readonly (infer E)[]
     ? readonly Exclude<E, Unknown>[]
@@ -21,9 +21,9 @@ export type Known<T> = T extends Unknown
 export function knownSettings<O extends PlainObject, K extends keyof O & string>(
   object: O,
   names: readonly K[],
-): { readonly [P in K]: Known<O[P]> } | null {
+): { readonly [P in K]: WithoutUnknowns<O[P]> } | null {
   const settings = Object.fromEntries(names.map((name) => [name, object[name] ?? null]));
-  return hasUnknown(settings) ? null : (settings as { readonly [P in K]: Known<O[P]> });
+  return hasUnknown(settings) ? null : (settings as { readonly [P in K]: WithoutUnknowns<O[P]> });
 }
 
 /** Returns the known, non-null elements of a list of strings. Returns an empty list if the value is not a list. */

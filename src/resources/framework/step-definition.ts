@@ -29,7 +29,7 @@ import type {
   Displayed,
   PartialValues,
   Planned,
-  ReferableName,
+  ReferableSettingName,
   SettingName,
   Settings,
   Stored,
@@ -171,7 +171,7 @@ export interface OccupancyHooks<S, F> {
    * The managed paths that are derived from settings rather than configured directly. Declaring them protects them from
    * a directory `purge` and enables conflict detection.
    */
-  readonly paths?: readonly DerivedPath<ReferableName<S>>[];
+  readonly paths?: readonly DerivedPath<ReferableSettingName<S>>[];
   /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**

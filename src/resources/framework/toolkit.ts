@@ -79,7 +79,7 @@ export {
   printUntrustedOwner,
   type EntryOwnership,
 } from "./paths/untrusted-owner.ts";
-export { shouldFollowLink, type PathSettings, type PathSubject, pathSubject } from "./paths/subject.ts";
+export { shouldFollowLink, type PathSettings, type PathQueryKey, pathSubject } from "./paths/subject.ts";
 export { requireTrustedParents, requireTrustedTrees, trustChecks } from "./paths/trusted-tree.ts";
 export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted-path.ts";
 export {
@@ -104,7 +104,12 @@ export {
 } from "./paths/write-settings.ts";
 
 // Small text files.
-export { type Anchors, insertionIndex, findUnmatchedAnchor, unmatchedAnchorWarning } from "./text/anchors.ts";
+export {
+  type InsertPositionSettings,
+  insertionIndex,
+  findUnmatchedAnchor,
+  unmatchedAnchorWarning,
+} from "./text/anchors.ts";
 export {
   anchorSettings,
   checkEntryName,

@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { hasUnknown, type Known, knownStrings } from "./plain-settings.ts";
+import { hasUnknown, knownStrings, type WithoutUnknowns } from "./plain-settings.ts";
 
 /** The declarations of a kind's settings and computed attributes, by name. */
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
@@ -32,9 +32,9 @@ export const ignored: unique symbol = Symbol.for("conn3x.ignored");
 /** The type of {@link ignored}. */
 export type Ignored = typeof ignored;
 
-type ValueType<A> = A extends Attribute<infer T> ? T : never;
+type AttributeValueType<A> = A extends Attribute<infer T> ? T : never;
 
-type RequiredIdentity = { readonly required: true; readonly identity: true };
+type RequiredIdentityFlags = { readonly required: true; readonly identity: true };
 
 type HasDefault<A> = A extends { readonly computed: true }
   ? false
@@ -45,10 +45,12 @@ type HasDefault<A> = A extends { readonly computed: true }
 type NullUnlessDefault<A> = HasDefault<A> extends true ? never : null;
 
 type ConfiguredValue<A> =
-  | ValueType<A>
+  | AttributeValueType<A>
   | (A extends { readonly required: true } ? never : NullUnlessDefault<A>);
 
-type StoredValue<A> = ValueType<A> | (A extends RequiredIdentity ? never : NullUnlessDefault<A>);
+type StoredValue<A> =
+  | AttributeValueType<A>
+  | (A extends RequiredIdentityFlags ? never : NullUnlessDefault<A>);
 
 type IgnoredValue<A> = A extends { readonly identity: true } | { readonly inheritsHostValue: true }
   ? never
@@ -75,28 +77,30 @@ export type Stored<S> = { readonly [K in keyof S]: StoredValue<S[K]> };
 
 /** An object whose identity is known. It comes from a plan, in which other values may be unknown, or from the state. */
 export type Planned<S> = {
-  readonly [K in keyof S]: S[K] extends RequiredIdentity ? ValueType<S[K]> : MaybeUnknown<StoredValue<S[K]>>;
+  readonly [K in keyof S]: S[K] extends RequiredIdentityFlags
+    ? AttributeValueType<S[K]>
+    : MaybeUnknown<StoredValue<S[K]>>;
 };
 
 /**
  * An object as a plan displays it. A placeholder string replaces each sensitive or unknown value. The elements of a list or map can
  * still be unknown, although this type does not show it.
  */
-export type Displayed<S> = { readonly [K in keyof S]?: ValueType<S[K]> | string | null };
+export type Displayed<S> = { readonly [K in keyof S]?: AttributeValueType<S[K]> | string | null };
 
 /** Values for a subset of the settings. Settings that are omitted or undefined remain unchanged. */
-export type PartialValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null | undefined };
+export type PartialValues<S> = { readonly [K in keyof S]?: AttributeValueType<S[K]> | null | undefined };
 
 /** The name of a setting. */
 export type SettingName<S> = keyof S & string;
 
 /** A name that the declaration of a setting or a path can refer to: another setting, or the `drift` block. */
-export type ReferableName<S> = SettingName<S> | "drift";
+export type ReferableSettingName<S> = SettingName<S> | "drift";
 
 /** Accepts the declarations `S` only if options such as `follows` and `occupies` name settings that exist. */
-export type WithValidReferences<S> = { readonly [K in keyof S]: References<ReferableName<S>> };
+export type WithValidReferences<S> = { readonly [K in keyof S]: References<ReferableSettingName<S>> };
 
-type WhollyKnown<T> = Known<Exclude<T, Ignored | null | undefined>>;
+type WhollyKnown<T> = WithoutUnknowns<Exclude<T, Ignored | null | undefined>>;
 
 /** Returns the value of a setting, or undefined if it is null, ignored, or unknown in any part. */
 export function definiteValue<T extends Plain | Ignored | undefined>(value: T): WhollyKnown<T> | undefined {

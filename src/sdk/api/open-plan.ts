@@ -1,6 +1,6 @@
 /** @module Creates a plan with the embedded engine, so that a program can inspect it and decide whether to apply it. */
 
-import type { PlanSource } from "../../analyzers/input/deployment.ts";
+import type { AnalyzedConfiguration } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
@@ -11,8 +11,8 @@ import {
   type EventSink,
   embeddedEngine,
   type Plan,
-  type PlanPart,
-  type SelectionNames,
+  type RunFilterOptions,
+  type StreamedResourceChanges,
   splitPatterns,
   type VariableInput,
 } from "../../engine/index.ts";
@@ -20,7 +20,7 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { kinds } from "../../resources/index.ts";
 
-export interface PlanOptions extends Omit<SelectionNames, "skipped"> {
+export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
   /**
    * The values of input variables. Strings are interpreted like `-var` arguments, and other values are converted
    * through JSON.
@@ -94,7 +94,7 @@ async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
 /**
  * Creates a plan and checks it with the configuration's analyzers, which apply to the API just as they do to the CLI.
  */
-async function openAnalyzedRun(input: PlanSource, options: PlanOptions): Promise<OpenPlan> {
+async function openAnalyzedRun(input: AnalyzedConfiguration, options: PlanOptions): Promise<OpenPlan> {
   const { openAnalyzers } = await import("../../analyzers/analyze.ts");
   const analyzers = await openAnalyzers(input);
   try {
@@ -113,9 +113,9 @@ async function openAnalyzedRun(input: PlanSource, options: PlanOptions): Promise
 }
 
 async function openRun(
-  { configuration, variables }: PlanSource,
+  { configuration, variables }: AnalyzedConfiguration,
   options: PlanOptions,
-  onPlanned?: (part: PlanPart) => void,
+  onPlanned?: (part: StreamedResourceChanges) => void,
 ): Promise<OpenPlan> {
   const { mode = "normal", refresh = true, signal } = options;
   const sessions = createSessionPool();

@@ -8,7 +8,7 @@ import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { LifecycleCase } from "../testing/lifecycle-case.ts";
 
-export interface CasesFile {
+export interface ConformanceCasesFile {
   readonly cases: readonly ConformanceCase[];
   /** The settings of the `ssh` block for the test host. If it is unset, the tests run on the local machine. */
   readonly ssh?: PlainObject;
@@ -36,10 +36,10 @@ const typeChecks = {
   list: Array.isArray,
   string: (json: unknown) => typeof json === "string",
 };
-type Shape = Readonly<Record<string, keyof typeof typeChecks>>;
+type ExpectedJsonFieldTypes = Readonly<Record<string, keyof typeof typeChecks>>;
 
-const fileShape: Shape = { cases: "list", ssh: "object", environment: "list" };
-const caseShape: Shape = {
+const fileShape: ExpectedJsonFieldTypes = { cases: "list", ssh: "object", environment: "list" };
+const caseShape: ExpectedJsonFieldTypes = {
   settings: "object",
   proof: "string",
   vanish: "string",
@@ -55,11 +55,11 @@ const caseShape: Shape = {
  *
  * @throws PluginError if the file is missing or invalid
  */
-export function readCases(path: string): CasesFile {
+export function readCases(path: string): ConformanceCasesFile {
   const read = readJsonFile(path);
   if (!("json" in read)) throw new PluginError(read);
   const problem = findFileProblem(read.json);
-  if (problem === undefined) return read.json as CasesFile;
+  if (problem === undefined) return read.json as ConformanceCasesFile;
   throw new PluginError(
     errorDiagnostic(
       "invalid-conformance-cases",
@@ -73,12 +73,16 @@ function findFileProblem(json: unknown): string | undefined {
   if (json === undefined) return "The file does not exist.";
   const problem = findShapeProblem(json, fileShape, ["cases"]);
   if (problem !== undefined) return problem;
-  const { cases } = json as CasesFile;
+  const { cases } = json as ConformanceCasesFile;
   if (cases.length === 0) return 'The "cases" list must not be empty.';
   return cases.map((one) => findShapeProblem(one, caseShape, ["settings", "proof", "vanish"])).find(Boolean);
 }
 
-function findShapeProblem(json: unknown, shape: Shape, required: readonly string[]): string | undefined {
+function findShapeProblem(
+  json: unknown,
+  shape: ExpectedJsonFieldTypes,
+  required: readonly string[],
+): string | undefined {
   if (!isJsonObject(json)) return `Expected an object that contains ${required.map(quoted).join(", ")}.`;
   for (const name of [...Object.keys(json), ...required]) {
     if (!Object.hasOwn(shape, name))

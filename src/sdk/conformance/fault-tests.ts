@@ -10,7 +10,7 @@ import { methodName } from "../../plugins/program/method.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { service } from "../../plugins/resource/service.ts";
 import { isNull } from "../../values/value.ts";
-import type { Fixture } from "../testing/fixture.ts";
+import type { ContractTestFixture } from "../testing/fixture.ts";
 import type { StoredInstance } from "../testing/harness.ts";
 import type { PluginUnderTest, RecordedCall } from "./plugin-under-test.ts";
 import { expect, test } from "./runner.ts";
@@ -70,7 +70,7 @@ export function defineMessageTests(subject: PluginUnderTest): void {
   });
 }
 
-export function defineKillTests(subject: PluginUnderTest, fixture: Fixture): void {
+export function defineKillTests(subject: PluginUnderTest, fixture: ContractTestFixture): void {
   test("completes the work in the next run after being killed during any call", async () => {
     const before = subject.calls.length;
     await runLifecycle(fixture, (run) => run());
@@ -93,7 +93,7 @@ export function defineKillTests(subject: PluginUnderTest, fixture: Fixture): voi
  * Creates, updates and deletes the test object in separate runs, each of which starts from the previous run's state.
  */
 async function runLifecycle(
-  fixture: Fixture,
+  fixture: ContractTestFixture,
   execute: (run: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { row, stage, root, driver, settings, edited, isProven } = fixture;

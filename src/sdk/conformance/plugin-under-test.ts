@@ -1,7 +1,7 @@
 /** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
-import { type BlockingPlugin, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
+import { type SynchronousPluginClient, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
-import type { Send } from "../../plugins/program/method.ts";
+import type { GrpcRequestSender } from "../../plugins/program/method.ts";
 
 export interface RecordedCall {
   readonly path: string;
@@ -17,10 +17,10 @@ export class PluginUnderTest {
 
   constructor(
     readonly launch: LaunchOptions,
-    public plugin: BlockingPlugin,
+    public plugin: SynchronousPluginClient,
   ) {}
 
-  readonly send: Send = (path, request) => {
+  readonly send: GrpcRequestSender = (path, request) => {
     if (path === this.killOnMethod) {
       this.killOnMethod = undefined;
       process.kill(-this.plugin.pid, "SIGKILL");

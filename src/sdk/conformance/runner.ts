@@ -10,14 +10,14 @@ chai.use(JestChaiExpect).use(JestAsymmetricMatchers);
 chai.config.truncateThreshold = 0;
 export const expect = chai.expect as unknown as ExpectStatic;
 
-type Body = () => unknown;
+type TestCallback = () => unknown;
 
-interface Suite {
+interface TestSuite {
   readonly name: string;
-  readonly before: Body[];
-  readonly after: Body[];
+  readonly before: TestCallback[];
+  readonly after: TestCallback[];
   /** The nested suites and tests. A test without a body is skipped. */
-  readonly members: (Suite | { readonly name: string; readonly body?: Body })[];
+  readonly members: (TestSuite | { readonly name: string; readonly body?: TestCallback })[];
 }
 
 export interface TestResult {
@@ -26,13 +26,13 @@ export interface TestResult {
   readonly why?: string;
 }
 
-const newSuite = (name: string): Suite => ({ name, before: [], after: [], members: [] });
+const newSuite = (name: string): TestSuite => ({ name, before: [], after: [], members: [] });
 let current = newSuite("");
 
-export const beforeAll = (hook: Body): void => void current.before.push(hook);
-export const afterAll = (hook: Body): void => void current.after.unshift(hook);
+export const beforeAll = (hook: TestCallback): void => void current.before.push(hook);
+export const afterAll = (hook: TestCallback): void => void current.after.unshift(hook);
 
-export const test = (name: string, body: Body): void => void current.members.push({ name, body });
+export const test = (name: string, body: TestCallback): void => void current.members.push({ name, body });
 test.skipIf = (skips: unknown) => (skips ? (name: string) => void current.members.push({ name }) : test);
 
 export function describe(name: string, define: () => void): void {
@@ -65,7 +65,7 @@ export async function* runTests(suite = current): AsyncGenerator<TestResult> {
   }
 }
 
-async function attempt(name: string, bodies: readonly Body[]): Promise<TestResult> {
+async function attempt(name: string, bodies: readonly TestCallback[]): Promise<TestResult> {
   try {
     for (const body of bodies) await body();
     return { name, outcome: "passed" };

@@ -1,10 +1,10 @@
 /** @module Constructs for standard OpenTofu blocks, intended for programs that do not use a CDK. */
 import type { Construct, IConstruct } from "constructs";
-import { Element, type ElementProps } from "./element.ts";
+import { BlockConstruct, type BlockConstructProps } from "./element.ts";
 import { reference } from "./expression.ts";
 import type { Condition } from "./members.ts";
 
-export interface BlockProps extends ElementProps {
+export interface BlockProps extends BlockConstructProps {
   /** The block type, such as `resource` or `terraform`. */
   readonly type: string;
   /**
@@ -26,7 +26,7 @@ const unlabelled = ["terraform", "locals", "moved", "removed", "import"];
  * @example
  * new Block(app, "state", { type: "terraform", body: { backend: { pg: { schema_name: "web" } } } });
  */
-export class Block<T = unknown> extends Element {
+export class Block<T = unknown> extends BlockConstruct {
   readonly #props: BlockProps;
   /**
    * A reference to the block, which evaluates to a variable's value or to the attributes of a resource, data source or

@@ -1,6 +1,6 @@
 /** @module Defines the `Circuit` construct and the `host` and `each` references. */
 import type { Construct } from "constructs";
-import { type CommonOptions, type Dependency, Element } from "./element.ts";
+import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./element.ts";
 import { expr } from "./expression.ts";
 import type { Input, Inputs } from "./input.ts";
 import type { Definition } from "./kind.ts";
@@ -17,7 +17,7 @@ import {
 /** A number of hosts, given as a count or as a percentage. */
 type HostCount = number | `${number}%`;
 
-export interface CircuitProps extends CommonOptions {
+export interface CircuitProps extends CommonConstructOptions {
   /**
    * The circuit's hosts, keyed by name. An address may refer to a resource that the same plan creates. Omit the hosts
    * to define a circuit module.
@@ -52,7 +52,7 @@ export interface CircuitProps extends CommonOptions {
    * The history of renamed steps, handlers, modules and hosts, oldest first. Each entry works like a `moved` block, for
    * example `{ from: "step.old", to: "step.new" }`.
    */
-  moved?: readonly { from: string; to: string | Element }[];
+  moved?: readonly { from: string; to: string | BlockConstruct }[];
 }
 
 /**
@@ -64,7 +64,7 @@ export interface CircuitProps extends CommonOptions {
  * const reload = web.handler("reload", serviceAction({ name: "nginx", action: "reload" }));
  * web.step("config", file({ path: "/etc/nginx/nginx.conf", content }), { notify: [reload] });
  */
-export class Circuit extends Element {
+export class Circuit extends BlockConstruct {
   /** The circuit's options, which aspects may modify before synthesis. */
   readonly options: Omit<CircuitProps, "name">;
 

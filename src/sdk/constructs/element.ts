@@ -2,7 +2,7 @@
 import { Construct, type IConstruct } from "constructs";
 import { getTarget, SynthesisError } from "./target.ts";
 
-export interface ElementProps {
+export interface BlockConstructProps {
   /**
    * The block's name in the configuration and the state. Defaults to the construct's path below its circuit, app or
    * stack, joined with underscores. Set it explicitly to keep the name stable when you move the construct.
@@ -11,7 +11,7 @@ export interface ElementProps {
 }
 
 /** The options that circuits, steps, handlers and modules have in common. */
-export interface CommonOptions extends ElementProps {
+export interface CommonConstructOptions extends BlockConstructProps {
   /**
    * The analyzer rules that this construct may violate, each mapped to a reason, such as
    * `{ "security/world-writable": "…" }`.
@@ -21,7 +21,7 @@ export interface CommonOptions extends ElementProps {
 
 let creationCounter = 0;
 
-export abstract class Element extends Construct {
+export abstract class BlockConstruct extends Construct {
   readonly name: string;
   /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
   readonly #position = creationCounter++;
@@ -44,10 +44,10 @@ export abstract class Element extends Construct {
   }
 
   /** Returns the elements of an app, stack or circuit in creation order. */
-  static ownedBy(owner: IConstruct): readonly Element[] {
+  static ownedBy(owner: IConstruct): readonly BlockConstruct[] {
     return owner.node
       .findAll()
-      .filter((found): found is Element => found instanceof Element && found.owner === owner)
+      .filter((found): found is BlockConstruct => found instanceof BlockConstruct && found.owner === owner)
       .sort((a, b) => a.#position - b.#position);
   }
 
@@ -80,4 +80,4 @@ export abstract class Element extends Construct {
 }
 
 /** An entry in `depends_on`: a Conn3x construct, a CDK resource or module, or an address such as `aws_instance.web`. */
-export type Dependency = Element | { readonly fqn: string } | string;
+export type Dependency = BlockConstruct | { readonly fqn: string } | string;

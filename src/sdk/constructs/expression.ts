@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
 import { isIdentifier } from "../../values/strings.ts";
 import type { Expression, Reference } from "./input.ts";
-import { createPlaceholder, expressions, type Render } from "./placeholder.ts";
+import { createPlaceholder, type ExpressionRenderer, expressions } from "./placeholder.ts";
 import { checkInterpolationPositions, normalizeForEmbedding, toHclOperand, toHclSource } from "./source.ts";
 import { pathFromTarget } from "./target.ts";
 
@@ -13,7 +13,7 @@ import { pathFromTarget } from "./target.ts";
  *
  * @param isIndexed whether properties are rendered as `["name"]`, which HCL requires for resource instances
  */
-export function reference<T>(render: Render, isIndexed = false): Reference<T> {
+export function reference<T>(render: ExpressionRenderer, isIndexed = false): Reference<T> {
   let placeholder: string | undefined;
   const asText = () => (placeholder ??= createPlaceholder(render));
   const protocols: Record<PropertyKey, unknown> = {

@@ -20,9 +20,9 @@ export interface UntypedExpression extends Expression<never> {
 }
 
 /** An expression whose attributes and elements can be accessed as further expressions, as in `host.facts.os.family`. */
-export type Reference<T> = unknown extends T ? UntypedExpression : Expression<T> & Members<T>;
+export type Reference<T> = unknown extends T ? UntypedExpression : Expression<T> & NestedReferences<T>;
 
-type Members<T> = [T] extends [readonly (infer Element)[]]
+type NestedReferences<T> = [T] extends [readonly (infer Element)[]]
   ? { readonly [index: number]: Reference<Element> }
   : [T] extends [object]
     ? { readonly [Name in keyof T]-?: Reference<Required<T>[Name]> }

@@ -6,10 +6,10 @@ import type { Inputs } from "./input.ts";
 
 declare const attributesType: unique symbol;
 
-type Role = "step" | "handler";
+type StepOrHandlerRole = "step" | "handler";
 
 /** The kind and settings of a step or handler, as returned by a call such as `file({ path: "/etc/motd" })`. */
-export interface Definition<R extends Role, Settings, Attributes> {
+export interface Definition<R extends StepOrHandlerRole, Settings, Attributes> {
   readonly role: R;
   readonly kind: string;
   readonly settings: Inputs<Settings>;
@@ -17,7 +17,7 @@ export interface Definition<R extends Role, Settings, Attributes> {
 }
 
 /** A function, such as `file`, that creates step or handler definitions of one kind. */
-export interface Kind<R extends Role, Settings, Attributes> {
+export interface Kind<R extends StepOrHandlerRole, Settings, Attributes> {
   (settings: Inputs<Settings>): Definition<R, Settings, Attributes>;
   /** The name of the kind, which is its block type in HCL. */
   readonly kind: string;
@@ -30,7 +30,7 @@ export interface Kind<R extends Role, Settings, Attributes> {
  * const profileVariable: Kind<"step", { name: string; value: string }, unknown> = declareKind("step",
  * "profile_variable");
  */
-export const declareKind = <R extends Role, Settings, Attributes>(
+export const declareKind = <R extends StepOrHandlerRole, Settings, Attributes>(
   role: R,
   kind: string,
 ): Kind<R, Settings, Attributes> =>

@@ -5,20 +5,20 @@
 import { isAbsolute, resolve } from "node:path";
 import type { Construct, IConstruct } from "constructs";
 import { resourceName } from "../../compiler/index.ts";
-import { type CommonOptions, type Dependency, Element } from "./element.ts";
+import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./element.ts";
 import { expr, reference } from "./expression.ts";
 import type { Expression, Input, Inputs, Reference } from "./input.ts";
 import type { Definition, Kind } from "./kind.ts";
 import type { CommonAttributes, Drift, Ssh } from "./kinds.generated.ts";
-import type { KnownSource, ModuleOutputs, ModuleVariables } from "./ready-made.ts";
+import type { CheckedModuleSource, ModuleOutputs, ModuleVariables } from "./ready-made.ts";
 import { pathFromTarget, SynthesisError } from "./target.ts";
 
-export interface HandlerOptions extends CommonOptions {
+export interface HandlerOptions extends CommonConstructOptions {
   /** The login settings that override those of the circuit. */
   ssh?: Input<Ssh>;
 }
 
-interface SequenceOptions extends CommonOptions {
+interface StepAndModuleOptions extends CommonConstructOptions {
   /**
    * A map or an array of strings. One instance is created per entry on each host, and `each` refers to the current
    * entry.
@@ -36,7 +36,7 @@ interface SequenceOptions extends CommonOptions {
   tags?: readonly string[];
 }
 
-type AnyHandler = Element & { readonly role: "handler" };
+type AnyHandler = BlockConstruct & { readonly role: "handler" };
 
 /** A custom condition for a variable validation, precondition or postcondition. */
 export interface Condition {
@@ -44,7 +44,9 @@ export interface Condition {
   error_message: Input<string>;
 }
 
-export interface StepOptions<Settings = Record<string, unknown>> extends SequenceOptions, HandlerOptions {
+export interface StepOptions<Settings = Record<string, unknown>>
+  extends StepAndModuleOptions,
+    HandlerOptions {
   /** The host to delegate the step to, given as the name of a host in the circuit or as login settings. */
   run_on?: Input<string | (Ssh & { address: string })>;
   /**
@@ -74,28 +76,28 @@ export interface StepOptions<Settings = Record<string, unknown>> extends Sequenc
   };
 }
 
-export type ModuleOptions<Source extends string = string> = CallOptions<Source> &
+export type ModuleOptions<Source extends string = string> = ModuleCallOptions<Source> &
   ModuleVariables<NoInfer<Source>>;
 
-interface CallOptions<Source extends string> extends SequenceOptions {
+interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions {
   /**
    * The module's source. It can be an absolute directory, a `./` or `../` path relative to the program's working
    * directory, or any other module source that HCL accepts.
    */
-  source: KnownSource<Source>;
+  source: CheckedModuleSource<Source>;
   version?: string;
   /** The name of the circuit to run, if the module defines more than one. */
   circuit?: string;
 }
 
-abstract class Member<Options extends CommonOptions> extends Element {
-  declare readonly owner: Element;
+abstract class CircuitChildConstruct<Options extends CommonConstructOptions> extends BlockConstruct {
+  declare readonly owner: BlockConstruct;
   /** The options of this step, handler or module call. CDK aspects may modify them before synthesis. */
   readonly options: Omit<Options, "name">;
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
     const circuit = scope.node.scopes.findLast(
-      (one) => one instanceof Element && one.blockType === "circuit",
+      (one) => one instanceof BlockConstruct && one.blockType === "circuit",
     );
     if (circuit === undefined)
       throw new SynthesisError(
@@ -120,7 +122,10 @@ abstract class Member<Options extends CommonOptions> extends Element {
 }
 
 /** A step, which manages one object or runs one command on each host of a circuit. */
-export class Step<Settings = Record<string, unknown>, Attributes = unknown> extends Member<StepOptions> {
+export class Step<
+  Settings = Record<string, unknown>,
+  Attributes = unknown,
+> extends CircuitChildConstruct<StepOptions> {
   readonly kind: string;
   /** The step's settings, such as `path` for a file. CDK aspects may modify them before synthesis. */
   readonly settings: Inputs<Settings>;
@@ -195,7 +200,7 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
 export class Handler<
   Settings = Record<string, unknown>,
   Attributes = unknown,
-> extends Member<HandlerOptions> {
+> extends CircuitChildConstruct<HandlerOptions> {
   readonly role = "handler";
   readonly kind: string;
   /** The handler's settings, such as the name of a service. CDK aspects may modify them before synthesis. */
@@ -227,7 +232,10 @@ export class Handler<
 }
 
 /** A call to a circuit module. The module's steps run at this position in the calling circuit. */
-export class Module<Outputs = unknown, Source extends string = string> extends Member<ModuleOptions> {
+export class Module<
+  Outputs = unknown,
+  Source extends string = string,
+> extends CircuitChildConstruct<ModuleOptions> {
   /** A reference to the module's outputs. */
   readonly outputs = reference<ModuleOutputs<Source, Outputs>>((scope) => this.addressFrom(scope));
   protected readonly compiledType = "module";
@@ -249,7 +257,7 @@ export class Module<Outputs = unknown, Source extends string = string> extends M
   }
 }
 
-function sequenceBody(member: Element, options: SequenceOptions): object {
+function sequenceBody(member: BlockConstruct, options: StepAndModuleOptions): object {
   const foreign = options.notify?.find(({ owner }) => owner !== member.owner);
   if (foreign !== undefined)
     throw new SynthesisError(

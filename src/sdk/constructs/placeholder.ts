@@ -9,20 +9,21 @@ import type { IConstruct } from "constructs";
  * A function that renders an expression as HCL. `scope` is the construct in which the expression is used, and
  * determines how references are written.
  */
-export type Render = (scope: IConstruct) => string;
+export type ExpressionRenderer = (scope: IConstruct) => string;
 
 const prefix = `conn3x_${randomBytes(8).readBigUInt64BE()}_`;
-const renderers = new Map<string, Render>();
+const renderers = new Map<string, ExpressionRenderer>();
 
 export const placeholderPattern = new RegExp(`<${prefix}\\d+>`, "g");
 
-export function createPlaceholder(render: Render): string {
+export function createPlaceholder(render: ExpressionRenderer): string {
   const placeholder = `<${prefix}${renderers.size}>`;
   renderers.set(placeholder, render);
   return placeholder;
 }
 
-export const getRenderer = (placeholder: string): Render | undefined => renderers.get(placeholder);
+export const getRenderer = (placeholder: string): ExpressionRenderer | undefined =>
+  renderers.get(placeholder);
 
 /**
  * Checks whether a string contains a placeholder, even one that a function such as `toUpperCase` or `encodeURI` has
@@ -31,4 +32,4 @@ export const getRenderer = (placeholder: string): Render | undefined => renderer
 export const hasPlaceholder = (text: string): boolean => text.toLowerCase().includes(prefix);
 
 /** Maps each expression object to the function that renders it as HCL. */
-export const expressions = new WeakMap<object, Render>();
+export const expressions = new WeakMap<object, ExpressionRenderer>();

@@ -5,14 +5,14 @@
 import type { ReadyMadeCircuits } from "./circuits.generated.ts";
 import type { Inputs } from "./input.ts";
 
-type ReadyMadeSource = keyof ReadyMadeCircuits;
+type ReadyMadeCircuitSource = keyof ReadyMadeCircuits;
 
 /** The `variables` option of a module call, which is optional if every variable has a default. */
 type VariablesOption<Variables> = object extends Variables
   ? { variables?: Inputs<Variables> }
   : { variables: Inputs<Variables> };
 
-export type ModuleVariables<Source extends string> = Source extends ReadyMadeSource
+export type ModuleVariables<Source extends string> = Source extends ReadyMadeCircuitSource
   ? VariablesOption<ReadyMadeCircuits[Source]["variables"]>
   : {
       /**
@@ -25,12 +25,12 @@ export type ModuleVariables<Source extends string> = Source extends ReadyMadeSou
 /**
  * A module source. Sources that start with `conn3x//` must name a ready-made circuit, so that typos are compile errors.
  */
-export type KnownSource<Source extends string> = Source extends ReadyMadeSource
+export type CheckedModuleSource<Source extends string> = Source extends ReadyMadeCircuitSource
   ? Source
   : Source extends `conn3x//${string}`
-    ? ReadyMadeSource
+    ? ReadyMadeCircuitSource
     : Source;
 
-export type ModuleOutputs<Source extends string, Declared> = Source extends ReadyMadeSource
+export type ModuleOutputs<Source extends string, Declared> = Source extends ReadyMadeCircuitSource
   ? ReadyMadeCircuits[Source]["outputs"]
   : Declared;

@@ -5,7 +5,7 @@
 import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { Element } from "./element.ts";
+import { BlockConstruct } from "./element.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
 import { toHclTree } from "./source.ts";
 import { SynthesisError } from "./target.ts";
@@ -21,7 +21,7 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
   // Blocks other than circuits go into a separate file that bypasses the Conn3x compiler. The compiler lacks the
   // schemas of other providers, so it could not distinguish their nested blocks from attributes.
   const others = new BlockTree();
-  for (const element of Element.ownedBy(root)) {
+  for (const element of BlockConstruct.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];
     if (element.blockType === "circuit") circuits.add(path, circuitJson(element));
     else if (element.blockType === "analyzer") circuits.add(path, elementJson(element));
@@ -34,27 +34,29 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
  * Converts a circuit to JSON. The body is an array, which preserves the order of steps and modules (HCL JSON Syntax
  * Specification, "Structural Elements").
  */
-function circuitJson(circuit: Element): Json<number> {
-  const members = Element.ownedBy(circuit).map((member) => ({
+function circuitJson(circuit: BlockConstruct): Json<number> {
+  const members = BlockConstruct.ownedBy(circuit).map((member) => ({
     [member.blockType]: { [member.name]: elementJson(member) },
   }));
   return [[elementJson(circuit), ...members]];
 }
 
-const elementJson = (element: Element): Json<number> =>
+const elementJson = (element: BlockConstruct): Json<number> =>
   bodyJson(element.blockType, element.toBody(), element);
 
-function bodyJson(type: string, body: object, scope: Element): Json<number> {
+function bodyJson(type: string, body: object, scope: BlockConstruct): Json<number> {
   if (Array.isArray(body)) return body.map((one) => bodyJson(type, one, scope));
   const entries = Object.entries(body).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries.map(([name, value]) => [name, memberJson(type, name, value, scope)]));
 }
 
-function memberJson(type: string, name: string, value: unknown, scope: Element): Json<number> {
+function memberJson(type: string, name: string, value: unknown, scope: BlockConstruct): Json<number> {
   const isBlockOfReferences =
     name === "moved" ? type === "circuit" : name === "lifecycle" && type !== "locals";
   if (isBlockOfReferences) return bodyJson(name, Object(value), scope);
-  switch (name === "notify" && scope.owner instanceof Element ? "reference" : getAttributeForm(type, name)) {
+  switch (
+    name === "notify" && scope.owner instanceof BlockConstruct ? "reference" : getAttributeForm(type, name)
+  ) {
     case "reference":
       return addressJson(value, scope);
     case "static":
@@ -66,7 +68,7 @@ function memberJson(type: string, name: string, value: unknown, scope: Element):
 
 function addressJson(value: unknown, scope: IConstruct): Json<number> {
   if (Array.isArray(value)) return value.map((one) => addressJson(one, scope));
-  if (value instanceof Element) return value.addressFrom(scope);
+  if (value instanceof BlockConstruct) return value.addressFrom(scope);
   const object = Object(value);
   return referenceToJson(toHclTree(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
 }

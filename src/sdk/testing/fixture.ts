@@ -1,6 +1,6 @@
 /** @module Provides the host, provider and settings that the contract tests of one test case share. */
 import { beforeAll, expect } from "vitest";
-import type { Decision, ReasonKind } from "../../revision/decision.ts";
+import type { ChangeReasonKind, Decision } from "../../revision/decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
@@ -21,7 +21,7 @@ export interface ContractHost {
 export const getAttribute = (value: Value, name: string) =>
   toPlain((value.data as ReadonlyMap<string, Value>).get(name)!);
 
-export type Fixture = ReturnType<typeof createFixture>;
+export type ContractTestFixture = ReturnType<typeof createFixture>;
 
 /**
  * Creates the fixture for a test case. Call this function inside `describe`, because it registers a hook that prepares
@@ -53,7 +53,7 @@ export function createFixture(
      * Checks whether the test case's `proof` script succeeds on the host. Returns false if the case has no such script.
      */
     isProven: async () => row.proof !== undefined && (await stage().shell(row.proof(root))) === 0,
-    expectReason: ({ reasons }: Decision, kind: ReasonKind): void => {
+    expectReason: ({ reasons }: Decision, kind: ChangeReasonKind): void => {
       if (provider().givesReasons) expect(reasons).toMatchObject([{ kind }]);
     },
   };

@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Action, Decision } from "../../revision/decision.ts";
+import type { Decision, InstancePlanAction } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
 import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain.ts";
@@ -20,7 +20,7 @@ export interface StoredInstance {
 }
 
 /** Simulates an engine for one resource type. */
-export interface Driver {
+export interface EngineSimulator {
   /** Plans a change, and fails the test if the plan violates a protocol rule. */
   plan(stored: StoredInstance | undefined, settings: PlainObject | undefined): Promise<PlanResponse>;
   /**
@@ -34,7 +34,11 @@ export interface Driver {
     before?: PlainObject,
   ): Promise<AppliedInstance>;
   /** Creates the initial and the final plan without applying them, and returns the final plan's action. */
-  planTwice(stored: StoredInstance | undefined, before: PlainObject, settings: PlainObject): Promise<Action>;
+  planTwice(
+    stored: StoredInstance | undefined,
+    before: PlainObject,
+    settings: PlainObject,
+  ): Promise<InstancePlanAction>;
   read(stored: StoredInstance): Promise<StoredInstance & { readonly diagnostics: readonly Diagnostic[] }>;
 }
 
@@ -60,7 +64,7 @@ export interface ContractProvider
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
   /** Upgrades a stored object, given as JSON, that already has the current schema version. */
-  upgrade(type: string, json: string): Promise<UpgradeResult>;
+  upgrade(type: string, json: string): Promise<StateUpgradeResult>;
   /**
    * Signals the start of a new plan or apply phase (a graph walk in OpenTofu). Providers that keep no state between
    * plan calls can omit this method.
@@ -70,7 +74,7 @@ export interface ContractProvider
   readonly givesReasons: boolean;
 }
 
-export type UpgradeResult = ReturnType<Provider["upgradeState"]>;
+export type StateUpgradeResult = ReturnType<Provider["upgradeState"]>;
 
 export const toContractProvider = (provider: Provider): ContractProvider => ({
   ...provider,
@@ -80,10 +84,13 @@ export const toContractProvider = (provider: Provider): ContractProvider => ({
   givesReasons: true,
 });
 
-type DriverProvider = Pick<ContractProvider, "schema" | "readResource" | "planResource" | "applyResource"> &
+type ProviderUnderSimulation = Pick<
+  ContractProvider,
+  "schema" | "readResource" | "planResource" | "applyResource"
+> &
   Partial<Pick<ContractProvider, "validate" | "upgrade" | "begin">>;
 
-export function createDriver(provider: DriverProvider, type: string): Driver {
+export function createDriver(provider: ProviderUnderSimulation, type: string): EngineSimulator {
   const schema = provider.schema.resources.get(type)!;
   const none = nullValue(schemaType(schema));
   const toConfig = (settings: PlainObject | undefined) =>

@@ -5,7 +5,7 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
-import { type ContractHost, createFixture, type Fixture, getAttribute } from "./fixture.ts";
+import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
 import { type ContractProvider, type StoredInstance, toContractProvider } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
@@ -30,7 +30,7 @@ export function defineContractTests(
   getHost: () => ContractHost,
   cases: readonly LifecycleCase[],
   open: () => ContractProvider | Promise<ContractProvider> = openInProcess,
-  defineExtraTests?: (fixture: Fixture) => void,
+  defineExtraTests?: (fixture: ContractTestFixture) => void,
 ): void {
   let provider: ContractProvider;
   beforeAll(async () => {
@@ -53,7 +53,7 @@ export function defineContractTests(
   );
 }
 
-function defineFullLifecycleTest(fixture: Fixture): void {
+function defineFullLifecycleTest(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created, expectReason } =
     fixture;
 
@@ -108,7 +108,7 @@ function defineFullLifecycleTest(fixture: Fixture): void {
   }
 }
 
-function defineExternalChangeTests(fixture: Fixture): void {
+function defineExternalChangeTests(fixture: ContractTestFixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;

@@ -8,10 +8,10 @@ import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
-import { type Fixture, getAttribute } from "./fixture.ts";
+import { type ContractTestFixture, getAttribute } from "./fixture.ts";
 import { normalizeSettings, type StoredInstance } from "./harness.ts";
 
-export function defineUnknownValueTests(fixture: Fixture): void {
+export function defineUnknownValueTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;
 
   /**
@@ -60,7 +60,7 @@ export function defineUnknownValueTests(fixture: Fixture): void {
   });
 }
 
-export function defineConfigurationTests(fixture: Fixture): void {
+export function defineConfigurationTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, driver, created } = fixture;
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
@@ -95,7 +95,7 @@ export function defineConfigurationTests(fixture: Fixture): void {
   };
 }
 
-export function defineReplacementTests(fixture: Fixture): void {
+export function defineReplacementTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, isProven, provable, driver, created } = fixture;
 
   test.skipIf(row.another === undefined)(
@@ -140,7 +140,7 @@ export function defineReplacementTests(fixture: Fixture): void {
   );
 }
 
-export function defineFailureTests(fixture: Fixture): void {
+export function defineFailureTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, driver, created } = fixture;
 
   test("R6: keeps the prior state when an apply fails", async () => {

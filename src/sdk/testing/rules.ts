@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest";
 import type { PlanResponse } from "../../core/index.ts";
-import type { Action } from "../../revision/decision.ts";
+import type { InstancePlanAction } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { encodeMsgpack } from "../../values/msgpack/msgpack.ts";
 import { formatPath, type Path } from "../../values/path.ts";
@@ -14,7 +14,7 @@ import { typeEquals } from "../../values/type.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 
-export type PlannedResult = Pick<PlanResponse, "planned" | "requiresReplace" | "decision">;
+export type PlanResponseFields = Pick<PlanResponse, "planned" | "requiresReplace" | "decision">;
 
 const fields = (value: Value) => value.data as ReadonlyMap<string, Value>;
 
@@ -22,7 +22,7 @@ export function checkPlan(
   schema: ResourceSchema,
   config: Value,
   prior: Value,
-  response: PlannedResult,
+  response: PlanResponseFields,
 ): void {
   const { planned, requiresReplace, decision } = response;
   expect(isNull(planned), "E6, E9: the plan must be null if and only if the configuration is null").toBe(
@@ -42,7 +42,11 @@ export function checkPlan(
 }
 
 /** Returns the action that OpenTofu Core derives from the prior and planned values (rule E11). */
-export function deriveAction(prior: Value, planned: Value, requiresReplace: readonly Path[]): Action {
+export function deriveAction(
+  prior: Value,
+  planned: Value,
+  requiresReplace: readonly Path[],
+): InstancePlanAction {
   if (isNull(planned)) return isNull(prior) ? "none" : "delete";
   if (isNull(prior)) return "create";
   if (valuesEqual(prior, planned)) return "none";
@@ -89,7 +93,7 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
  * Asserts that the final plan, which is created during apply when all values are known, is consistent with the initial
  * plan.
  */
-export function checkSecondPlan(first: PlannedResult, second: PlannedResult): void {
+export function checkSecondPlan(first: PlanResponseFields, second: PlanResponseFields): void {
   const was = first.decision.action;
   const stays = was === "update" ? ["update", "none"] : [was];
   expect(stays, "A1: the final plan must keep the action, or turn an update into a no-op").toContain(

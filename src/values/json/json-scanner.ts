@@ -3,7 +3,7 @@
  * can get its offsets. Source: RFC 8259.
  */
 import { replaceLoneSurrogates } from "../strings.ts";
-import { type JsonExpected, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
+import { type ExpectedJsonToken, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "bool" | "null";
 
@@ -252,7 +252,7 @@ export class JsonScanner {
     return token;
   }
 
-  #expect(code: number, expected: JsonExpected): void {
+  #expect(code: number, expected: ExpectedJsonToken): void {
     if (this.text.charCodeAt(this.#at) !== code) this.#fail(expected);
     this.#pass(this.#at + 1);
   }
@@ -271,7 +271,7 @@ export class JsonScanner {
     this.#at = at;
   }
 
-  #fail(expected: JsonExpected): never {
+  #fail(expected: ExpectedJsonToken): never {
     throw new JsonSyntaxError(expected, this.#at);
   }
 }

@@ -7,7 +7,7 @@ export const maxNestingDepth = 500;
  * The syntax that the scanner expected when it failed. `itemOrEnd…` applies after an item of an object or array, and
  * `end` after the top-level value.
  */
-export type JsonExpected =
+export type ExpectedJsonToken =
   | "value"
   | "object"
   | "array"
@@ -21,7 +21,7 @@ export type JsonExpected =
   | "lessNesting"
   | "end";
 
-const expectations: Readonly<Record<JsonExpected, string>> = {
+const expectations: Readonly<Record<ExpectedJsonToken, string>> = {
   value: "a value",
   object: "an object",
   array: "an array",
@@ -45,7 +45,7 @@ export class JsonSyntaxError extends SyntaxError {
    * @param start the offset at which the invalid token starts, such as the opening quote of a string
    */
   constructor(
-    readonly expected: JsonExpected,
+    readonly expected: ExpectedJsonToken,
     readonly at: number,
     readonly start = at,
   ) {

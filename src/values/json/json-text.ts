@@ -39,10 +39,10 @@ export function tryParseJson(text: string): Json | undefined {
  * The parts of a JSON value to parse: `true` for everything, or a selection of object members. For an array, it applies
  * to each element.
  */
-export type JsonSelection = true | MemberSelection;
+export type JsonSelection = true | JsonPropertySelection;
 
 /** The members to parse from a JSON object. */
-export interface MemberSelection {
+export interface JsonPropertySelection {
   /**
    * Selects how much of one JSON property to parse. A function receives the properties parsed so far, and can return
    * undefined to skip this one.
@@ -67,7 +67,7 @@ export function parseJsonParts(text: string, selection: JsonSelection): Json {
 export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, intern: (part) => part }, true);
 
 function selectMember(
-  selection: MemberSelection,
+  selection: JsonPropertySelection,
   key: string,
   object: JsonObject,
 ): JsonSelection | undefined {
@@ -75,13 +75,13 @@ function selectMember(
   return typeof member === "function" ? member(object) : member;
 }
 
-interface ReadContext {
+interface JsonParseContext {
   readonly scanner: JsonScanner;
   /** Returns the interned copy of a parsed string. */
   readonly intern: (part: string) => string;
 }
 
-function read(reading: ReadContext, selection: JsonSelection): Json {
+function read(reading: JsonParseContext, selection: JsonSelection): Json {
   const { scanner, intern: share } = reading;
   switch (scanner.kind()) {
     case "object": {
@@ -135,7 +135,7 @@ function createInterner(text: string): (part: string) => string {
 }
 
 /** The formatting options of {@link jsonText}. */
-export interface JsonStyle {
+export interface JsonFormatOptions {
   /** The number of spaces per indentation level. If omitted, the output is a single line. */
   readonly indent?: number;
   /** Whether to escape `<`, `>` and `&`, as Go's encoder and therefore `jsonencode` do. */
@@ -143,11 +143,11 @@ export interface JsonStyle {
 }
 
 /** Serialises a JSON value. Object keys are sorted by their UTF-8 bytes, as in Go's encoder. */
-export function jsonText(json: Json, style: JsonStyle = {}): string {
+export function jsonText(json: Json, style: JsonFormatOptions = {}): string {
   return serialize(json, style, "\n");
 }
 
-function serialize(json: Json, style: JsonStyle, newline: string): string {
+function serialize(json: Json, style: JsonFormatOptions, newline: string): string {
   if (json === null || typeof json === "boolean") return String(json);
   if (typeof json === "string") return quoteString(json, style);
   if (json instanceof BigFloat) return json.toString();
@@ -164,7 +164,7 @@ function serialize(json: Json, style: JsonStyle, newline: string): string {
   return `{${inner}${members.join(`,${inner}`)}${outer}}`;
 }
 
-function quoteString(text: string, { escapeHtml }: JsonStyle): string {
+function quoteString(text: string, { escapeHtml }: JsonFormatOptions): string {
   // The pattern matches whole escape sequences, because an escaped backslash may be followed by a literal "b".
   const plain = JSON.stringify(text).replace(/[\u2028\u2029]|\\./g, (found) => {
     // Go writes the Unicode line and paragraph separators, backspace and form feed as numeric escapes.

@@ -6,7 +6,12 @@
  */
 import { BigFloat } from "../big-float.ts";
 import { objectOfType } from "../concrete-type.ts";
-import { type Conversion, type ConversionError, isConversionError, prependErrorStep } from "../convert.ts";
+import {
+  type ConversionError,
+  type ConversionResult,
+  isConversionError,
+  prependErrorStep,
+} from "../convert.ts";
 import type { PathStep } from "../path.ts";
 import { markedSet } from "../set.ts";
 import {
@@ -66,11 +71,11 @@ function attributeType(type: Type, name: string): Type | undefined {
 }
 
 /** Decodes JSON as a value of the given type. Missing object attributes become null. */
-export function fromJson(json: Json, type: Type): Conversion {
+export function fromJson(json: Json, type: Type): ConversionResult {
   return read(json, type);
 }
 
-function read(json: Json, type: Type): Conversion {
+function read(json: Json, type: Type): ConversionResult {
   if (type.kind === "dynamic") return readDynamic(json);
   if (json === null) return { value: nullValue(type) };
   switch (type.kind) {
@@ -89,7 +94,7 @@ function read(json: Json, type: Type): Conversion {
   }
 }
 
-function readDynamic(json: Json): Conversion {
+function readDynamic(json: Json): ConversionResult {
   if (json === null) return { value: nullValue(dynamicType) };
   const type = isJsonObject(json) && json.type !== undefined ? typeFromJson(json.type) : undefined;
   if (type === undefined || !isJsonObject(json) || json.value === undefined) {
@@ -98,12 +103,12 @@ function readDynamic(json: Json): Conversion {
   return read(json.value, type);
 }
 
-function typeRequiredError(type: Type): Conversion {
+function typeRequiredError(type: Type): ConversionResult {
   const article = type.kind === "object" ? "an" : "a";
   return { error: `${article} ${friendlyConstraintName(type)} is required`, path: [] };
 }
 
-function readPrimitive(json: Json, type: Type): Conversion {
+function readPrimitive(json: Json, type: Type): ConversionResult {
   if (type.kind === "string") {
     if (typeof json === "string") return { value: stringValue(json) };
     if (json instanceof BigFloat || typeof json === "boolean") return { value: stringValue(String(json)) };
@@ -117,7 +122,7 @@ function readPrimitive(json: Json, type: Type): Conversion {
   return typeRequiredError(type);
 }
 
-function readElements(json: Json, type: Extract<Type, { kind: "list" | "set" | "tuple" }>): Conversion {
+function readElements(json: Json, type: Extract<Type, { kind: "list" | "set" | "tuple" }>): ConversionResult {
   if (!isJsonArray(json)) return typeRequiredError(type);
   if (type.kind === "tuple" && type.elements.length !== json.length) {
     return { error: `a tuple with ${type.elements.length} elements is required`, path: [] };
@@ -134,7 +139,7 @@ function readElements(json: Json, type: Extract<Type, { kind: "list" | "set" | "
   };
 }
 
-function readMap(json: Json, element: Type): Conversion {
+function readMap(json: Json, element: Type): ConversionResult {
   if (!isJsonObject(json)) return typeRequiredError(mapOf(element));
   const entries = readEntries(
     json,
@@ -145,7 +150,7 @@ function readMap(json: Json, element: Type): Conversion {
   return entries instanceof Map ? { value: { type: mapOf(element), data: entries } } : entries;
 }
 
-function readObject(json: Json, type: Extract<Type, { kind: "object" }>): Conversion {
+function readObject(json: Json, type: Extract<Type, { kind: "object" }>): ConversionResult {
   if (!isJsonObject(json)) return typeRequiredError(type);
   const extra = Object.keys(json).find((name) => !Object.hasOwn(type.attributes, name));
   if (extra !== undefined) return { error: `unsupported attribute ${JSON.stringify(extra)}`, path: [] };

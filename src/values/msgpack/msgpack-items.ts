@@ -8,7 +8,7 @@ import { MsgpackError } from "./value-error.ts";
 /**
  * A value that can be encoded as MessagePack. Integers wider than 32 bits must be bigints (see {@link integerItem}).
  */
-export type Item =
+export type MsgpackItem =
   | null
   | boolean
   | number
@@ -16,8 +16,8 @@ export type Item =
   | string
   | Uint8Array
   | ExtData
-  | readonly Item[]
-  | { readonly [key: string]: Item };
+  | readonly MsgpackItem[]
+  | { readonly [key: string]: MsgpackItem };
 
 /**
  * A prefix that is added to every map key during decoding. Without it, JavaScript would reorder numeric keys such as
@@ -74,25 +74,25 @@ function createDecoder(inputLength: number): Decoder {
 }
 
 /** Encodes an item as MessagePack. */
-export const encodeItem = (item: Item): Uint8Array =>
+export const encodeItem = (item: MsgpackItem): Uint8Array =>
   loadLibrary().encode(item, { ...commonOptions, maxDepth: Number.POSITIVE_INFINITY });
 
 /** Encodes a map with at most 15 integer keys. The library itself can only write string keys. */
-export const encodeIntegerMap = (entries: readonly (readonly [number, Item])[]): Uint8Array =>
+export const encodeIntegerMap = (entries: readonly (readonly [number, MsgpackItem])[]): Uint8Array =>
   Buffer.concat([Uint8Array.of(0x80 + entries.length), ...entries.flat().map(encodeItem)]);
 
 /**
  * Prepares an integer for encoding: as a number if it fits in 32 bits, and otherwise as a bigint. The library would
  * encode a larger number as a float, and it always uses nine bytes for a bigint.
  */
-export const integerItem = (integer: number | bigint): Item =>
+export const integerItem = (integer: number | bigint): MsgpackItem =>
   integer >= -(2 ** 31) && integer < 2 ** 32 ? Number(integer) : BigInt(integer);
 
 /** Returns the item for a string. Each lone surrogate becomes U+FFFD, because the library would write it as invalid UTF-8. */
 export const stringItem = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /** Returns an extension item. */
-export const extensionItem = (type: number, body: Uint8Array): Item =>
+export const extensionItem = (type: number, body: Uint8Array): MsgpackItem =>
   new (loadLibrary().ExtData)(type, body);
 
 /**
@@ -111,10 +111,10 @@ export function decodeItem(bytes: Uint8Array): unknown {
   }
 }
 
-type ItemKind = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
+type MsgpackItemKind = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
 
 /** Returns the kind of a decoded item. Binary items count as strings, as they do in cty. */
-export function itemKind(item: unknown): ItemKind {
+export function itemKind(item: unknown): MsgpackItemKind {
   if (item === null) return "nil";
   if (item instanceof Uint8Array) return "string";
   if (typeof item === "boolean") return "bool";
@@ -124,7 +124,7 @@ export function itemKind(item: unknown): ItemKind {
   return item instanceof loadLibrary().ExtData ? "extension" : "map";
 }
 
-function expectKind<T>(item: unknown, kind: ItemKind): T {
+function expectKind<T>(item: unknown, kind: MsgpackItemKind): T {
   const found = itemKind(item);
   if (found !== kind) throw new MsgpackError(`${kind} is required, not ${found}`);
   return item as T;

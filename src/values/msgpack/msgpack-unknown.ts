@@ -4,7 +4,7 @@
  */
 
 import type { Type } from "../type.ts";
-import { type Refinement, type Unknown, unknownValue, type Value } from "../value.ts";
+import { type Unknown, type UnknownValueRefinement, unknownValue, type Value } from "../value.ts";
 import {
   asBool,
   asExtension,
@@ -14,8 +14,8 @@ import {
   decodeItem,
   encodeIntegerMap,
   extensionItem,
-  type Item,
   integerItem,
+  type MsgpackItem,
   stringItem,
 } from "./msgpack-items.ts";
 import { MsgpackError } from "./value-error.ts";
@@ -34,7 +34,7 @@ const maxPrefixBytes = 256;
  *
  * @param type the declared type of the value. Refinements are omitted if it is dynamic.
  */
-export function writeUnknown(unknown: Unknown, type: Type): Item {
+export function writeUnknown(unknown: Unknown, type: Type): MsgpackItem {
   const entries = type.kind === "dynamic" ? [] : refinementEntries(unknown.refinement ?? {}, type);
   return entries.length === 0
     ? extensionItem(plainExtension, new Uint8Array(1))
@@ -42,11 +42,11 @@ export function writeUnknown(unknown: Unknown, type: Type): Item {
 }
 
 function refinementEntries(
-  { notNull, prefix, minLength, maxLength }: Refinement,
+  { notNull, prefix, minLength, maxLength }: UnknownValueRefinement,
   type: Type,
-): readonly [number, Item][] {
+): readonly [number, MsgpackItem][] {
   const isCollection = type.kind === "list" || type.kind === "set" || type.kind === "map";
-  const entries: [number, Item][] = [];
+  const entries: [number, MsgpackItem][] = [];
   if (notNull === true) entries.push([refinementKey.nullness, false]);
   if (type.kind === "string" && prefix)
     entries.push([refinementKey.prefix, stringItem(truncatePrefix(prefix))]);
@@ -86,7 +86,7 @@ function readRefinement({
   [refinementKey.prefix]: prefix,
   [refinementKey.minLength]: minLength,
   [refinementKey.maxLength]: maxLength,
-}: Readonly<Record<number, unknown>>): Refinement {
+}: Readonly<Record<number, unknown>>): UnknownValueRefinement {
   return {
     ...(isNull !== undefined && !asBool(isNull) && { notNull: true }),
     ...(prefix !== undefined && { prefix: asString(prefix) }),

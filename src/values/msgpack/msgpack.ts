@@ -24,9 +24,9 @@ import {
   asString,
   decodeItem,
   encodeItem,
-  type Item,
   integerItem,
   itemKind,
+  type MsgpackItem,
   stringItem,
 } from "./msgpack-items.ts";
 import { readUnknown, writeUnknown } from "./msgpack-unknown.ts";
@@ -50,7 +50,7 @@ export function decodeMsgpack(bytes: Uint8Array, type: Type): Value {
   return withErrorPath((path) => readValue(decodeItem(bytes), type, path));
 }
 
-function writeValue(value: Value, type: Type, path: PathStep[]): Item {
+function writeValue(value: Value, type: Type, path: PathStep[]): MsgpackItem {
   if (value.marks !== undefined && value.marks.size > 0)
     throw new MsgpackError("a marked value cannot be sent");
   const { data } = value;
@@ -66,7 +66,7 @@ function writeValue(value: Value, type: Type, path: PathStep[]): Item {
   throw typeMismatchError(type, value);
 }
 
-function writeNumber(number: BigFloat): Item {
+function writeNumber(number: BigFloat): MsgpackItem {
   const double = number.toNumber();
   if (!number.isInteger) return BigFloat.of(double).equals(number) ? double : number.toString();
   if (Number.isSafeInteger(double)) return integerItem(double);
@@ -74,7 +74,7 @@ function writeNumber(number: BigFloat): Item {
   return integer !== undefined && BigInt.asIntN(64, integer) === integer ? integer : number.toString();
 }
 
-function writeElements(elements: readonly Value[], type: Type, path: PathStep[]): Item {
+function writeElements(elements: readonly Value[], type: Type, path: PathStep[]): MsgpackItem {
   if (type.kind === "tuple" && type.elements.length !== elements.length)
     throw sizeMismatchError(type, elements.length);
   if (type.kind !== "list" && type.kind !== "set" && type.kind !== "tuple") throw typeMismatchError(type);
@@ -86,9 +86,9 @@ function writeElements(elements: readonly Value[], type: Type, path: PathStep[])
   });
 }
 
-function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: PathStep[]): Item {
+function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: PathStep[]): MsgpackItem {
   // Without a prototype, `__proto__` is an ordinary key.
-  const map: Record<string, Item> = Object.create(null);
+  const map: Record<string, MsgpackItem> = Object.create(null);
   if (type.kind === "map") {
     for (const [key, element] of sortedEntries(entries)) {
       path.push({ key });

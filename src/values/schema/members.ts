@@ -17,7 +17,7 @@ import type { PlainObject } from "../plain.ts";
  *
  * @template F the facts about the object
  */
-export interface Members<F> {
+export interface EntryTrackingHooks<F> {
   /** Returns the names of the entries, such as SSH keys, that the resource's settings declare. */
   readonly declared: (object: PlainObject) => readonly string[];
   /**

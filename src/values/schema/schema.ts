@@ -253,7 +253,7 @@ export interface References<N> {
 }
 
 /** The names of other settings that occur in the options `O`. */
-type ReferencedNames<O> =
+type ReferencedSettingNames<O> =
   | (O extends { readonly follows: readonly (infer N)[] } ? N : never)
   | (O extends { readonly reveals: readonly (infer N)[] } ? N : never)
   | (O extends { readonly writeOnly: infer N } ? N : never)
@@ -265,25 +265,33 @@ type ReferencedNames<O> =
         : never);
 
 /** The options that affect the TypeScript type of the attribute in a kind's callbacks. */
-type TypeFlag = "required" | "computed" | "identity" | "observed" | "default" | "inheritsHostValue";
+type TypeAffectingOptions =
+  | "required"
+  | "computed"
+  | "identity"
+  | "observed"
+  | "default"
+  | "inheritsHostValue";
 
 /**
  * An {@link Attribute} whose type preserves the literal flag values in its options `O` and the names of the settings
  * that they refer to.
  */
 export type DeclaredAttribute<T, O> = Attribute<T> &
-  Pick<O, TypeFlag & keyof O> &
-  References<ReferencedNames<O>>;
+  Pick<O, TypeAffectingOptions & keyof O> &
+  References<ReferencedSettingNames<O>>;
 
 /** Rejects unknown options, which TypeScript would accept in an argument whose type it infers. */
-type KnownOptions<O> = {
+type RejectUnknownOptions<O> = {
   readonly [K in Exclude<keyof O, keyof AttributeOptions>]: `${K & string} is not an option`;
 };
 
 /** Returns a function that declares attributes of one type. `P` is the type that `check` and `equivalent` receive. */
 const createAttributeFactory =
   <P extends Plain, T = P>(type: Type) =>
-  <const O extends AttributeOptions<P>>(options: O & KnownOptions<O>): NoInfer<DeclaredAttribute<T, O>> =>
+  <const O extends AttributeOptions<P>>(
+    options: O & RejectUnknownOptions<O>,
+  ): NoInfer<DeclaredAttribute<T, O>> =>
     ({ ...options, type }) as unknown as DeclaredAttribute<T, O>;
 
 /** Declares a string attribute. */
@@ -307,13 +315,13 @@ export const stringMap = createAttributeFactory<
 /** Declares an attribute of a composite type, such as an object of facts. */
 export const ofType = <const O extends AttributeOptions>(
   type: Type,
-  options: O & KnownOptions<O>,
+  options: O & RejectUnknownOptions<O>,
 ): NoInfer<DeclaredAttribute<Plain, O>> => createAttributeFactory<Plain>(type)<O>(options);
 
 /** Declares a string attribute with a fixed set of values. Its type is the union of these values. */
 export const oneOf = <const W extends string, const O extends AttributeOptions<NoInfer<W>>>(
   words: readonly W[],
-  options: O & KnownOptions<O>,
+  options: O & RejectUnknownOptions<O>,
 ): NoInfer<DeclaredAttribute<W, O>> =>
   createAttributeFactory<W>(stringType)<O>({
     ...options,

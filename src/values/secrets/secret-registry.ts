@@ -10,7 +10,7 @@
 import { BigFloat } from "../big-float.ts";
 import type { Value } from "../value.ts";
 import { children, isElements, isEntries } from "../walk.ts";
-import { StringIndex } from "./string-index.ts";
+import { StringSearchTrie } from "./string-index.ts";
 
 /**
  * The length limits of a secret, in characters. Shorter strings cannot be masked, and longer strings are files, which
@@ -25,7 +25,7 @@ const length = { min: 4, max: 16 * 1024 };
 const maxUnindexed = 50;
 
 const registered = new Set<string>();
-let index = new StringIndex(length.min);
+let index = new StringSearchTrie(length.min);
 
 /** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
 export const markedStrings = (value: Value): readonly string[] =>
@@ -67,7 +67,7 @@ export const maskIfSecret = (setting: string): string =>
 /** Empties the registry, for test files that share a process. */
 export function clearSecretRegistry(): void {
   registered.clear();
-  index = new StringIndex(length.min);
+  index = new StringSearchTrie(length.min);
 }
 
 /** Collects all strings and numbers in a value, at any depth. Map keys and attribute names are not included. */

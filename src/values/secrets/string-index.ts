@@ -4,19 +4,19 @@
  */
 
 /** A trie node for the strings that share a prefix. */
-interface PrefixNode {
+interface TrieNode {
   /**
    * The strings stored at this trie node, grouped by length. Strings at least twice as long as the node's prefix are
    * stored in its children.
    */
   readonly byLength: Map<number, Set<string>>;
   /** The nodes for longer strings, keyed by a prefix of twice the length. */
-  readonly children: Map<string, PrefixNode>;
+  readonly children: Map<string, TrieNode>;
 }
 
 /** A set of strings that can be searched for at any position of a text. */
-export class StringIndex {
-  readonly #roots = new Map<string, PrefixNode>();
+export class StringSearchTrie {
+  readonly #roots = new Map<string, TrieNode>();
   readonly #minLength: number;
 
   /** @param minLength the length, in characters, of the shortest string that may be added */

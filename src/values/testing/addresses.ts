@@ -1,9 +1,12 @@
 /** @module Provides a sample address and generators of random addresses for tests. */
 
 import fc from "fast-check";
-import type { InstanceAddress, InstanceKey, ModuleStep } from "../address.ts";
+import type { InstanceAddress, InstanceKey, ModulePathSegment } from "../address.ts";
 
-export const fileAddress = (key: InstanceKey, modules: readonly ModuleStep[] = []): InstanceAddress => ({
+export const fileAddress = (
+  key: InstanceKey,
+  modules: readonly ModulePathSegment[] = [],
+): InstanceAddress => ({
   modules,
   type: "conn3x_file",
   name: "web__config",

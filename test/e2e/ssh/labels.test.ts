@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { FilePut } from "../../../src/host/ssh/session.ts";
+import type { FileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
@@ -15,7 +15,7 @@ const lab = labHosts(1);
 const host = () => lab.hosts[0];
 const pool = createSessionPool();
 afterAll(() => pool.close());
-const put = (path: string, content: string, more: Partial<FilePut> = {}) =>
+const put = (path: string, content: string, more: Partial<FileUploadRequest> = {}) =>
   pool
     .session(
       resolveLogin({
@@ -51,7 +51,7 @@ os.setxattr(p, "system.posix_acl_access", struct.pack("<I", 2) + e(1, 6) + e(2, 
     );
   const list = (path: string) => python(path, 'print(os.getxattr(p, "system.posix_acl_access").hex())');
 
-  test.each<[string, Partial<FilePut>]>([
+  test.each<[string, Partial<FileUploadRequest>]>([
     ["replaced", {}],
     ["overwritten in place", { inPlace: true }],
   ])("is preserved when the file is %s, and still grants access", async (_, more) => {

@@ -11,7 +11,7 @@ import { emitJson, literalKey, loadConfiguration } from "../../../src/compiler/i
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
 import { printExpression } from "../../../src/lang/hcl/print/print.ts";
-import type { Block, Body, Expression } from "../../../src/lang/hcl/tree.ts";
+import type { Block, Expression, HclBody } from "../../../src/lang/hcl/tree.ts";
 import { kinds as builtIn, documentedKinds } from "../../../src/resources/index.ts";
 import * as ts from "../../../src/sdk/constructs/index.ts";
 import { string } from "../../../src/values/schema/schema.ts";
@@ -55,7 +55,7 @@ async function compileToJson(directory: string): Promise<Record<string, unknown>
   );
 }
 
-const listBlocks = ({ items }: Body) => items.filter((item) => item.kind === "block");
+const listBlocks = ({ items }: HclBody) => items.filter((item) => item.kind === "block");
 const asExpr = (expression: Expression) =>
   ts.expr({ raw: [printExpression(expression).replace(/[`$]/g, "\\$&")] });
 
@@ -67,7 +67,7 @@ function toValue(expression: Expression): unknown {
   return literalString(expression) ?? asExpr(expression);
 }
 
-function toProps(items: Body["items"]): Record<string, unknown> {
+function toProps(items: HclBody["items"]): Record<string, unknown> {
   const props: Record<string, unknown> = {};
   for (const item of items) {
     if (item.kind === "attribute") props[item.name] = toValue(item.expression);

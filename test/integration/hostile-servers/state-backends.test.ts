@@ -6,7 +6,7 @@ import { createHttpBackend } from "../../../src/engine/state/backend/http-server
 import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
 import { createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
 import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
-import type { Settings } from "../../../src/engine/state/backend/settings.ts";
+import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
 import { lockOptions } from "../../../src/engine/testing/store-instances.ts";
@@ -39,7 +39,7 @@ const refuse = ({ detail }: { readonly detail: string }) => {
 async function startHttpBackend(
   listener: RequestListener,
   limits: { readonly timeout?: number; readonly total?: number } = {},
-  more: Settings = {},
+  more: BackendSettingValues = {},
 ): Promise<StateBackend> {
   const address = `http://127.0.0.1:${await startListening(createHttpServer(listener))}/state`;
   const settings = parseHttpSettings({ address, lock_address: address, retry_wait_min: 0, ...more }, refuse)!;
@@ -186,7 +186,7 @@ describe("the PostgreSQL backend", () => {
 
 describe("the warning from `init` about an insecure backend connection", () => {
   const cautionOf = {
-    http: (address: string, more: Settings = {}) =>
+    http: (address: string, more: BackendSettingValues = {}) =>
       createHttpBackend(parseHttpSettings({ address, ...more }, refuse)!).caution?.detail,
     pg: (conn_str: string) => createPgBackend(parsePgSettings({ conn_str }, {}, refuse)!).caution?.detail,
   };

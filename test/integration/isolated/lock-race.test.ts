@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type Lock, lockPath, lockState } from "../../../src/engine/state/lock.ts";
+import { lockPath, lockState, type StateFileLock } from "../../../src/engine/state/lock.ts";
 import { readProcessIdentity } from "../../../src/platform/files/process-identity.ts";
 
 /** A hook that runs before each file operation. */
@@ -84,7 +84,9 @@ test("a process that was killed during a takeover does not block the lock", asyn
 
 test("reports the lock ID of a process whose takeover is in progress", async () => {
   await writeStaleLock(lockPath(statePath));
-  const other: Lock | undefined = (await lockState({ ...request(), statePath: join(folder, "other") })).lock;
+  const other: StateFileLock | undefined = (
+    await lockState({ ...request(), statePath: join(folder, "other") })
+  ).lock;
   writeFileSync(`${lockPath(statePath)}.takeover`, JSON.stringify(other!.info));
   const { problem } = await lockState(request());
   expect(problem?.detail).toContain(other!.info.ID);

@@ -14,7 +14,7 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { detectDrift } from "../../../src/engine/detect-drift.ts";
-import type { Plan, Run } from "../../../src/engine/index.ts";
+import type { Plan, PlanApplyRun } from "../../../src/engine/index.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -45,7 +45,11 @@ export function createLocalCircuit(
       events: () => {},
     };
   };
-  async function withRun<T>(steps: string, mode: Plan["mode"], use: (run: Run, record: ApplyRecorder) => T) {
+  async function withRun<T>(
+    steps: string,
+    mode: Plan["mode"],
+    use: (run: PlanApplyRun, record: ApplyRecorder) => T,
+  ) {
     const record = new ApplyRecorder();
     const run = await startRun({
       ...options(steps),
@@ -79,7 +83,7 @@ export function createLocalCircuit(
   };
 }
 
-function requirePlan({ plan, diagnostics }: Pick<Run, "plan" | "diagnostics">): Plan {
+function requirePlan({ plan, diagnostics }: Pick<PlanApplyRun, "plan" | "diagnostics">): Plan {
   if (plan === undefined)
     throw new Error(diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`).join("\n"));
   return plan;

@@ -18,7 +18,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { FilePut } from "../../../src/host/ssh/session.ts";
+import type { FileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startBareHost } from "../../../src/host/ssh/testing/bare-host.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
@@ -32,7 +32,7 @@ function directory(): string {
   mkdirSync(path);
   return path;
 }
-const put = (path: string, content: string | Buffer, more: Partial<FilePut> = {}): Promise<void> =>
+const put = (path: string, content: string | Buffer, more: Partial<FileUploadRequest> = {}): Promise<void> =>
   demo.session.put({ path, content: Buffer.from(content as string), follow: true, ...more });
 const expectHostError = (work: Promise<void>): Promise<HostError> =>
   work.then(

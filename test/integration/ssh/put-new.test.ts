@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { createPutNewJob, parsePutResult } from "../../../src/host/ssh/files/put-file.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { NewFilePut, PutResult } from "../../../src/host/ssh/session.ts";
+import type { FileUploadResult, NewFileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createRequestPipeline } from "../../../src/host/ssh/shell/request-pipeline.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
@@ -21,9 +21,9 @@ function reset(before = ""): void {
   sh(before);
 }
 
-type FileSpec = string | (Partial<NewFilePut> & { readonly path: string });
+type FileSpec = string | (Partial<NewFileUploadRequest> & { readonly path: string });
 
-const toPutRequests = (given: readonly FileSpec[]): readonly NewFilePut[] =>
+const toPutRequests = (given: readonly FileSpec[]): readonly NewFileUploadRequest[] =>
   given
     .map((one) => (typeof one === "string" ? { path: one } : one))
     .map(({ path, ...more }, i) => ({
@@ -33,7 +33,7 @@ const toPutRequests = (given: readonly FileSpec[]): readonly NewFilePut[] =>
       ...more,
     }));
 
-async function putIndividually(files: readonly NewFilePut[]): Promise<PutResult> {
+async function putIndividually(files: readonly NewFileUploadRequest[]): Promise<FileUploadResult> {
   for (const [placed, file] of files.entries()) {
     const error = await demo.session.put(file).catch((error: HostError) => error);
     if (error) return { placed, error };
@@ -41,7 +41,7 @@ async function putIndividually(files: readonly NewFilePut[]): Promise<PutResult>
   return { placed: files.length };
 }
 
-const captureOutcome = ({ placed, error }: PutResult) => ({
+const captureOutcome = ({ placed, error }: FileUploadResult) => ({
   placed,
   error: error && [error.code, error.message, error.started],
   files: sh("find . -printf '%p %y %m %u %g %l\\n' | sort; grep -ar '' . | sort"),

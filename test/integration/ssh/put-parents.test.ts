@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { FilePut } from "../../../src/host/ssh/session.ts";
+import type { FileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
@@ -23,7 +23,7 @@ beforeEach(() => {
   dir = join(demo.host.root, `parents-${count++}`);
   mkdirSync(dir);
 });
-const put = (name: string, content: string, more: Partial<FilePut> = {}): Promise<void> =>
+const put = (name: string, content: string, more: Partial<FileUploadRequest> = {}): Promise<void> =>
   demo.session.put({
     path: `${dir}/${name}`,
     content: Buffer.from(content),
@@ -69,7 +69,7 @@ it("writes a small file and its parents in one request", async () => {
   await own.close();
 });
 
-it.each<[string, string, Partial<FilePut>, string]>([
+it.each<[string, string, Partial<FileUploadRequest>, string]>([
   ["has an unknown owner", "x", { owner: "no-such-user" }, "write"],
   ["fails validation", "x", { validate: "grep -q y %s" }, "invalid"],
   ["is large and has an unknown owner", "x".repeat(200_000), { owner: "no-such-user" }, "write"],

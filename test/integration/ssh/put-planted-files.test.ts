@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { FilePut } from "../../../src/host/ssh/session.ts";
+import type { FileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
 const [user, other] = [65533, 65532];
@@ -39,7 +39,7 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
     chownSync(path, of.file, of.file);
     return path;
   };
-  const put = (path: string, more: Partial<FilePut> = {}) =>
+  const put = (path: string, more: Partial<FileUploadRequest> = {}) =>
     demo.session.put({ path, content: Buffer.from("new"), follow: false, ...more });
   const found = (path: string) => {
     const { uid, gid, mode } = lstatSync(path);

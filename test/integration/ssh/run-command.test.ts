@@ -6,7 +6,7 @@ import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { RunRequest, Session, SessionPool } from "../../../src/host/ssh/session.ts";
+import type { RunCommandRequest, Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startBareHost } from "../../../src/host/ssh/testing/bare-host.ts";
 
@@ -23,7 +23,7 @@ afterAll(async () => {
   await host.close();
 });
 
-const run = async (request: RunRequest): Promise<[number, string, string]> => {
+const run = async (request: RunCommandRequest): Promise<[number, string, string]> => {
   const { status, stdout, stderr } = await session.run(request);
   return [status, stdout.toString("latin1"), stderr.toString("latin1")];
 };

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { createHttpBackend } from "../../../src/engine/state/backend/http-server.ts";
 import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
-import type { Settings } from "../../../src/engine/state/backend/settings.ts";
+import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { type HttpStateServer, startHttpStateServer } from "../../../src/engine/testing/http-state-server.ts";
 
@@ -54,7 +54,7 @@ afterEach(async () => {
 const keys = (name: string) => ({ key: pem(`${name}.key`), cert: pem(`${name}.pem`) });
 
 /** Builds the backend settings, and throws if they are invalid. */
-const buildSettings = (address: string, more: Settings) =>
+const buildSettings = (address: string, more: BackendSettingValues) =>
   parseHttpSettings(
     { address, retry_max: 3, retry_wait_min: 100, retry_wait_max: 100, ...more },
     (problem) => {
@@ -66,7 +66,10 @@ const buildSettings = (address: string, more: Settings) =>
  * Reads the state from a server with the given TLS options. Returns its serial, or the error detail without the
  * address.
  */
-async function read(tls: ServerOptions | undefined, more: Settings): Promise<number | string | undefined> {
+async function read(
+  tls: ServerOptions | undefined,
+  more: BackendSettingValues,
+): Promise<number | string | undefined> {
   server = await startHttpStateServer(tls);
   server.state = `{"version":4,"terraform_version":"1.12.0","serial":7,"lineage":"l","outputs":{},"resources":[]}`;
   const address = server.address.replace(/^http:/, "https:");

@@ -6,7 +6,7 @@ import { Client } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { computeCreationLockId, createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
 import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
-import type { Settings } from "../../../src/engine/state/backend/settings.ts";
+import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
 import { openStore } from "../../../src/engine/state/open-store.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import type { StateBackend } from "../../../src/engine/state/state-backend.ts";
@@ -166,7 +166,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect(problem?.detail).not.toMatch(/word\/1|wrong/);
   });
 
-  const backend = (more: Settings = {}): StateBackend =>
+  const backend = (more: BackendSettingValues = {}): StateBackend =>
     createPgBackend(parsePgSettings({ conn_str: server.connection, ...more }, {}, refuse)!);
 });
 

@@ -9,7 +9,7 @@ import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { createSender } from "./sender.ts";
 
-export interface CommandSettings {
+export interface ChannelCommandSettings {
   /** The working directory of the commands. */
   readonly directory: string;
   /** The path of the shell, which is started with `-c COMMAND`. */
@@ -18,7 +18,7 @@ export interface CommandSettings {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-export interface CommandRunner {
+export interface ChannelCommandRunner {
   /**
    * Runs a command and connects it to a channel.
    * @param listen registers the handler for signals from the client, which are named without the `SIG` prefix
@@ -28,7 +28,7 @@ export interface CommandRunner {
   end(): Promise<void>;
 }
 
-export function createCommandRunner(settings: CommandSettings): CommandRunner {
+export function createCommandRunner(settings: ChannelCommandSettings): ChannelCommandRunner {
   /** The IDs of process groups that still have running processes after the command itself has exited. */
   const orphanedGroups = new Set<number>();
   const alive = new Set<ChildProcess>();

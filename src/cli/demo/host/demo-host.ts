@@ -13,7 +13,7 @@ import ssh2 from "ssh2";
 import type { Login } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
-import type { CommandRunner, CommandSettings } from "./command-runner.ts";
+import type { ChannelCommandRunner, ChannelCommandSettings } from "./command-runner.ts";
 import { createCommandRunner } from "./command-runner.ts";
 import { generateKeyPair } from "./key-pair.ts";
 import systemctlScript from "./systemctl.sh";
@@ -75,7 +75,7 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
       PATH: `${join(root, "bin")}:/usr/local/bin:/usr/bin:/bin`,
       CONN3X_DEMO_ROOT: root,
     },
-  } satisfies CommandSettings);
+  } satisfies ChannelCommandSettings);
   const sockets = new Set<Socket>();
   const server = createServer({ hostKeys: [hostKey.private] }, userKey.public, options, commands);
   // The events of the `ssh2` server do not expose sockets, so listen on its internal `net.Server`.
@@ -157,7 +157,7 @@ function createServer(
   config: ServerConfig,
   userKey: string,
   options: DemoHostOptions,
-  commands: CommandRunner,
+  commands: ChannelCommandRunner,
 ): ssh2.Server {
   const key = ssh2.utils.parseKey(userKey);
   if (key instanceof Error) throw key;
@@ -178,7 +178,7 @@ function mayLogIn(attempt: AuthContext, key: ParsedKey, password: string | undef
   return !attempt.signature || key.verify(attempt.blob!, attempt.signature, attempt.hashAlgo) === true;
 }
 
-function serveCommands(client: Connection, maxSessions: number, commands: CommandRunner): void {
+function serveCommands(client: Connection, maxSessions: number, commands: ChannelCommandRunner): void {
   let open = 0;
   client.on("session", (accept, reject) => {
     if (open >= maxSessions) return reject();

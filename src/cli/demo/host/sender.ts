@@ -6,7 +6,7 @@
  */
 import type { ServerChannel } from "ssh2";
 
-export interface Sender {
+export interface ChannelOutputWriter {
   /** Queues a chunk for sending. `sent` is called after the chunk has been written. */
   send(stream: "stdout" | "stderr", chunk: Buffer, sent: () => void): void;
   /** Ends the channel after all queued chunks have been sent. */
@@ -14,14 +14,14 @@ export interface Sender {
 }
 
 /** The private fields in which an `ssh2` channel buffers a blocked write. */
-interface PendingWriteFields {
+interface Ssh2WriteBufferFields {
   _chunk: unknown;
   _chunkcb: unknown;
   _chunkErr: unknown;
   _chunkcbErr: unknown;
 }
 
-export function createSender(channel: ServerChannel): Sender {
+export function createSender(channel: ServerChannel): ChannelOutputWriter {
   const queue: { stream: "stdout" | "stderr"; chunk: Buffer; sent: () => void }[] = [];
   let busy = false;
   let ending = false;
@@ -36,7 +36,7 @@ export function createSender(channel: ServerChannel): Sender {
     busy = true;
     const target = piece.stream === "stdout" ? channel : channel.stderr;
     target.write(piece.chunk, () => {
-      Object.assign(channel as unknown as PendingWriteFields, {
+      Object.assign(channel as unknown as Ssh2WriteBufferFields, {
         _chunk: undefined,
         _chunkcb: undefined,
         _chunkErr: undefined,

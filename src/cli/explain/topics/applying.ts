@@ -1,6 +1,6 @@
-import { hcl, shell, type Topic } from "../explanation.ts";
+import { type ExplanationTopic, hcl, shell } from "../explanation.ts";
 
-export const applying: Topic = {
+export const applying: ExplanationTopic = {
   title: "Applying changes",
   explanations: [
     {

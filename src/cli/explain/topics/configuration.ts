@@ -1,6 +1,6 @@
-import { hcl, shell, type Topic } from "../explanation.ts";
+import { type ExplanationTopic, hcl, shell } from "../explanation.ts";
 
-export const configuration: Topic = {
+export const configuration: ExplanationTopic = {
   title: "Conflicts, dependencies and unknown values",
   explanations: [
     {

@@ -1,6 +1,6 @@
-import { hcl, shell, type Topic } from "../explanation.ts";
+import { type ExplanationTopic, hcl, shell } from "../explanation.ts";
 
-export const connections: Topic = {
+export const connections: ExplanationTopic = {
   title: "SSH connections and hosts",
   explanations: [
     {

@@ -1,6 +1,6 @@
-import { hcl, shell, type Topic } from "../explanation.ts";
+import { type ExplanationTopic, hcl, shell } from "../explanation.ts";
 
-export const safety: Topic = {
+export const safety: ExplanationTopic = {
   title: "Safety checks",
   explanations: [
     {

@@ -1,6 +1,6 @@
-import { shell, type Topic } from "../explanation.ts";
+import { type ExplanationTopic, shell } from "../explanation.ts";
 
-export const state: Topic = {
+export const state: ExplanationTopic = {
   title: "State, locks and backends",
   explanations: [
     {

@@ -1,6 +1,6 @@
 /** @module Determines the result of each planned change from the events of an apply. */
 import type { ApplyOutcome, Event, Plan, PlannedChange } from "../../../engine/index.ts";
-import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 
 /**
  * The status of a planned change after the apply.
@@ -18,10 +18,10 @@ export interface ChangeResult {
   /**
    * The effect that the change actually had on the host. It can differ from the plan, for example if the change failed.
    */
-  readonly effect: Effect;
+  readonly effect: ChangeEffect;
 }
 
-type Completion = Extract<Event, { kind: "apply_complete" }>;
+type ApplyCompleteEvent = Extract<Event, { kind: "apply_complete" }>;
 
 /**
  * Records the events of an apply in order to detect where the apply deviated from its plan. Both the embedded engine
@@ -29,7 +29,7 @@ type Completion = Extract<Event, { kind: "apply_complete" }>;
  */
 export class ApplyRecorder {
   /** The latest completion event of each instance, keyed by address. */
-  readonly #completions = new Map<string, Completion>();
+  readonly #completions = new Map<string, ApplyCompleteEvent>();
   readonly #errored = new Set<string>();
 
   event(event: Event): void {
@@ -54,16 +54,20 @@ export class ApplyRecorder {
   }
 }
 
-const isHalfReplaced = (change: PlannedChange, last: Completion | undefined): boolean =>
+const isHalfReplaced = (change: PlannedChange, last: ApplyCompleteEvent | undefined): boolean =>
   classifyEffect(change) === "replaced" && last?.action === "delete" && last.kept !== true;
 
-function toFinishedResult(change: PlannedChange, last: Completion | undefined): ChangeResult {
+function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | undefined): ChangeResult {
   const effect = classifyEffect(change);
   if (wasUnneeded(change, effect, last)) return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
 }
 
-function wasUnneeded({ decision }: PlannedChange, effect: Effect, last: Completion | undefined): boolean {
+function wasUnneeded(
+  { decision }: PlannedChange,
+  effect: ChangeEffect,
+  last: ApplyCompleteEvent | undefined,
+): boolean {
   if (effect === "left_out" || effect === "recorded") return false;
   // OpenTofu emits no event for an update that turns out to be a no-op.
   if (last === undefined) return decision.action === "update";

@@ -1,11 +1,16 @@
 /** @module Defines the states in which an instance can be displayed, and the symbol, label and colour of each state. */
-import type { Effect } from "../../../engine/json/index.ts";
+import type { ChangeEffect } from "../../../engine/json/index.ts";
 import type { ChangeStatus } from "./apply-results.ts";
 
 /** The state that is displayed for an instance: its planned effect, its apply result or its drift status. */
-export type DisplayState = Effect | Exclude<ChangeStatus, "done"> | "drifted" | "gone" | "unread";
+export type InstanceDisplayStatus =
+  | ChangeEffect
+  | Exclude<ChangeStatus, "done">
+  | "drifted"
+  | "gone"
+  | "unread";
 
-export interface StateAppearance {
+export interface StatusAppearance {
   readonly mark: string;
   readonly label: string;
   readonly color: "green" | "yellow" | "red" | "magenta" | "cyan" | "plain";
@@ -14,7 +19,7 @@ export interface StateAppearance {
 }
 
 /** The symbol, label and colour of each display state, in the order in which a legend lists them. */
-export const stateAppearances: Readonly<Record<DisplayState, StateAppearance>> = {
+export const stateAppearances: Readonly<Record<InstanceDisplayStatus, StatusAppearance>> = {
   failed: { mark: "×", label: "failed", color: "red", counts: false },
   ignored: { mark: "i", label: "failure ignored", color: "yellow", counts: false },
   not_done: { mark: "…", label: "not applied", color: "magenta", counts: false },
@@ -36,7 +41,7 @@ export const stateAppearances: Readonly<Record<DisplayState, StateAppearance>> =
   none: { mark: " ", label: "unchanged", color: "plain", counts: false },
 };
 
-const plannedLabels: Readonly<Partial<Record<DisplayState, string>>> = {
+const plannedLabels: Readonly<Partial<Record<InstanceDisplayStatus, string>>> = {
   new: "to create",
   taken_over: "to adopt and update",
   adopted: "to adopt",
@@ -50,5 +55,5 @@ const plannedLabels: Readonly<Partial<Record<DisplayState, string>>> = {
 };
 
 /** Returns the label of a state before the apply, such as `to create` instead of `created`. */
-export const plannedLabel = (state: DisplayState): string =>
+export const plannedLabel = (state: InstanceDisplayStatus): string =>
   plannedLabels[state] ?? stateAppearances[state].label;

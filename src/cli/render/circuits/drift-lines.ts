@@ -9,14 +9,14 @@ import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
-import { type Line, line } from "../line.ts";
+import { line, type PlanOutputLine } from "../line.ts";
 import { formatSingleLine } from "../value-lines.ts";
 import { formatContentSize } from "./content-size.ts";
 import { describeHostDifferences, differenceLines } from "./host-differences.ts";
 import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
 import { isHash, renderSecretDrift } from "./unstored-differences.ts";
 
-type Attributes = Readonly<Record<string, AttributeSchema>>;
+type AttributeSchemasByName = Readonly<Record<string, AttributeSchema>>;
 
 /**
  * Renders the details of a drifted resource. Readable descriptions such as "The file has an extra key" come first,
@@ -24,7 +24,7 @@ type Attributes = Readonly<Record<string, AttributeSchema>>;
  *
  * @param expand whether to show long lists in full
  */
-export function renderDriftBody(change: PlannedChange, expand: boolean): readonly Line[] {
+export function renderDriftBody(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   const { type, before, after, decision } = change;
   const names = new Set(decision.drift.map(({ path }) => getRootName(path)));
   const described = new Map(
@@ -43,7 +43,7 @@ export function renderDriftBody(change: PlannedChange, expand: boolean): readonl
  * Returns the lines for drifted attributes. In each change, `before` is the expected value and `after` is the actual
  * value.
  */
-function driftLines(type: string, changes: readonly PropertyChange[]): readonly Line[] {
+function driftLines(type: string, changes: readonly PropertyChange[]): readonly PlanOutputLine[] {
   const attributes = kinds.get(type)?.schema.attributes ?? {};
   const settings = groupBy(omitDerivedChanges(attributes, changes), ({ path }) => getRootName(path));
   return [...settings].flatMap(([name, changesToSetting]) => {
@@ -58,7 +58,7 @@ function driftLines(type: string, changes: readonly PropertyChange[]): readonly 
 
 /** Filters out changes that are derived from another change, such as the hash of changed content. */
 function omitDerivedChanges(
-  attributes: Attributes,
+  attributes: AttributeSchemasByName,
   changes: readonly PropertyChange[],
 ): readonly PropertyChange[] {
   const names = new Set(changes.map(({ path }) => getRootName(path)));
@@ -76,7 +76,7 @@ function omitDerivedChanges(
  *
  * @returns undefined if the changes do not describe such a list
  */
-function renderListDifference(name: string, changes: readonly PropertyChange[]): Line | undefined {
+function renderListDifference(name: string, changes: readonly PropertyChange[]): PlanOutputLine | undefined {
   if (!changes.every(({ path }) => /^\w+\[\d+\]$/.test(formatPath(path)))) return undefined;
   const texts = (side: "before" | "after") =>
     changes.flatMap(({ [side]: value }) => (value === undefined ? [] : [formatSingleLine(value)]));
@@ -93,10 +93,10 @@ function renderListDifference(name: string, changes: readonly PropertyChange[]):
 
 const absentValueText = "nothing";
 
-const expectedLine = (name: string, expected: string, found: string): Line =>
+const expectedLine = (name: string, expected: string, found: string): PlanOutputLine =>
   line(0, "~", `${name}: expected ${expected}, found ${found}`);
 
-function changeLines(type: string, { path, before, after }: PropertyChange): readonly Line[] {
+function changeLines(type: string, { path, before, after }: PropertyChange): readonly PlanOutputLine[] {
   const name = displayName(kinds.get(type)?.schema, formatPath(path));
   if (formatPath(path) === "sha256" && (isHash(before) || isHash(after)))
     return [line(0, "~", "content differs from the last apply")];

@@ -8,7 +8,7 @@ import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
-import { type Line, line } from "../line.ts";
+import { line, type PlanOutputLine } from "../line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { toRedactedObject } from "./object-title.ts";
@@ -78,7 +78,7 @@ export function remainingSideEffects(change: PlannedChange, expand: boolean): re
 }
 
 /** Returns one line for each distinct sentence. The list is truncated unless `expand` is true. */
-export function differenceLines(sentences: readonly string[], expand: boolean): readonly Line[] {
+export function differenceLines(sentences: readonly string[], expand: boolean): readonly PlanOutputLine[] {
   const distinct = [...new Set(sentences)];
   const shown = distinct.slice(0, expand ? undefined : maxDifferenceLines).map((text) => line(0, "~", text));
   const more = distinct.length - shown.length;

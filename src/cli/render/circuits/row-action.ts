@@ -4,7 +4,7 @@
 
 import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
-import type { Effect } from "../../../engine/json/index.ts";
+import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { Reason } from "../../../revision/decision.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
@@ -17,7 +17,7 @@ import { toRedactedObject } from "./object-title.ts";
 import { isWithheldByImport } from "./unstored-differences.ts";
 
 /** Plans use the future tense, and reports of an apply use the past tense. */
-export type Tense = "future" | "past";
+export type ActionVerbTense = "future" | "past";
 
 const verbs = {
   future: { be: "will be", run: "will run", exists: "already exists" },
@@ -25,19 +25,23 @@ const verbs = {
 } as const;
 
 /** The context that is needed to describe the action in one row of a plan. */
-export interface RowContext {
+export interface PlanRowContext {
   /** Returns the name of another instance within the circuit, such as `config`. */
   readonly name: (address: string) => string;
   /** The names of the deleted steps that used to trigger this step or handler. */
   readonly removed: readonly string[];
-  readonly tense: Tense;
+  readonly tense: ActionVerbTense;
 }
 
 /**
  * Returns the last column of a row: the action and its reason, followed by any notes about data loss, moves and
  * imports.
  */
-export function describeRowAction(change: PlannedChange, effect: Effect, context: RowContext): string {
+export function describeRowAction(
+  change: PlannedChange,
+  effect: ChangeEffect,
+  context: PlanRowContext,
+): string {
   const { decision, movedFrom, importing, unread } = change;
   const dataLoss = describeDataLoss(change);
   const clauses = [
@@ -63,7 +67,7 @@ function formerName({ member, role, host }: PlannedChange, movedFrom: string): s
   return [...otherMember, ...otherHost].join(" on ") || movedFrom;
 }
 
-function describeAction(change: PlannedChange, effect: Effect, context: RowContext): string {
+function describeAction(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
   const { decision, role } = change;
   const { be, exists } = verbs[context.tense];
   const why = joinReasonClauses(selectUserFacingReasons(change), context);
@@ -106,7 +110,7 @@ function describeAction(change: PlannedChange, effect: Effect, context: RowConte
 const describeSkipReason = (role: PlannedChange["role"]): string =>
   role === "handler" ? "no step notifies it" : whenFalseReason;
 
-function describeRun(change: PlannedChange, why: string, { removed, tense }: RowContext): string {
+function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role, type, after } = change;
   const { run } = verbs[tense];
   if (decision.runs)
@@ -176,10 +180,10 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
 
 const isOnlyDrift = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "drift");
 
-const joinReasonClauses = (reasons: readonly Reason[], context: RowContext): string =>
+const joinReasonClauses = (reasons: readonly Reason[], context: PlanRowContext): string =>
   [...new Set(reasons.flatMap((reason) => describeRowReason(reason, context) ?? []))].join(" and ");
 
-function describeRowReason(reason: Reason, { name, removed, tense }: RowContext): string | undefined {
+function describeRowReason(reason: Reason, { name, removed, tense }: PlanRowContext): string | undefined {
   return describeReason(reason, (dependencies) => {
     const names = [...new Set(dependencies.map(name))];
     if (names.length === 0)

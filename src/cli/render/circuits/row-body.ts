@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import type { Effect } from "../../../engine/json/index.ts";
+import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
@@ -13,7 +13,7 @@ import { fromPlain } from "../../../values/plain.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
-import { type Line, line } from "../line.ts";
+import { line, type PlanOutputLine } from "../line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { differenceLines, findRevertedDifferences } from "./host-differences.ts";
@@ -38,7 +38,11 @@ const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "trigge
  * Returns the lines that appear below the row of a planned change.
  * @param expand whether to show new file contents, scripts and details in full
  */
-export function renderRowBody(change: PlannedChange, effect: Effect, expand: boolean): readonly Line[] {
+export function renderRowBody(
+  change: PlannedChange,
+  effect: ChangeEffect,
+  expand: boolean,
+): readonly PlanOutputLine[] {
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
@@ -70,7 +74,11 @@ export function renderRowBody(change: PlannedChange, effect: Effect, expand: boo
 /** The maximum number of kind-specific detail lines that are shown without `-expand`. */
 const maxDetailLines = 20;
 
-function detailLines({ type, after }: PlannedChange, before: Value, expand: boolean): readonly Line[] {
+function detailLines(
+  { type, after }: PlannedChange,
+  before: Value,
+  expand: boolean,
+): readonly PlanOutputLine[] {
   const details = kinds.get(type)?.shown?.details?.(toRedactedObject(before), toRedactedObject(after)) ?? [];
   const shown = details
     .slice(0, expand ? undefined : maxDetailLines)
@@ -84,7 +92,7 @@ function detailLines({ type, after }: PlannedChange, before: Value, expand: bool
  * Renders the diff for a replacement whose new object, such as a file at the new path, already exists on the host and
  * will be adopted.
  */
-function renderAdoptedReplacement(change: PlannedChange): readonly Line[] {
+function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLine[] {
   if (change.decision.found !== "different") return [];
   const lines = renderRowBody(change, "taken_over", false).map((each) => ({
     ...each,
@@ -113,7 +121,7 @@ function renderChangedSettings(
   before: Value,
   after: Value,
   expand: boolean,
-): readonly Line[] {
+): readonly PlanOutputLine[] {
   const [old, now] = [getEntries(before), getEntries(after)];
   const kind = kinds.get(change.type);
   const edited = listSettingsInReasons(change);
@@ -172,7 +180,7 @@ function renderChangedSettings(
  * Returns the placeholder line for an imported file whose content was not downloaded. The line includes the content's
  * size if the plan has it.
  */
-const withheldLine = ({ decision: { contents } }: PlannedChange): Line =>
+const withheldLine = ({ decision: { contents } }: PlannedChange): PlanOutputLine =>
   contents === undefined
     ? line(0, "-", "(current content not shown because only the file's owner can read it)")
     : renderHiddenContent(contents.before);
@@ -212,7 +220,7 @@ const listElementNames = (list: Value | undefined): readonly string[] =>
 /**
  * Returns the lines for a new object: its short settings on one line, followed by a preview of each multi-line setting.
  */
-function renderNewObject(change: PlannedChange, expand: boolean): readonly Line[] {
+function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   const kind = kinds.get(change.type);
   // Computed settings are only read from the host when the object is created, so there is no value to show.
   const isComputedOnApply = (name: string, value: Value): boolean =>
@@ -229,7 +237,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly Line[
       : [[name, value]];
   });
   const short: string[] = [];
-  const long: Line[] = [];
+  const long: PlanOutputLine[] = [];
   for (const [name, value] of values) {
     const text = asString(value);
     if (hasHiddenValue(value)) short.push(`${name} (sensitive)`);
@@ -240,7 +248,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly Line[
 }
 
 /** Returns the lines of a multi-line command or script, which does not fit into its row. */
-function renderScripts(change: PlannedChange, expand: boolean): readonly Line[] {
+function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   return ["run", "script"].flatMap((name) => {
     const value = getEntries(change.after).get(name);
     const text = hasHiddenValue(value) ? undefined : asString(value);
@@ -248,7 +256,7 @@ function renderScripts(change: PlannedChange, expand: boolean): readonly Line[] 
   });
 }
 
-function renderTextPreview(name: string, text: string, expand: boolean): Line[] {
+function renderTextPreview(name: string, text: string, expand: boolean): PlanOutputLine[] {
   const label = name === "content" ? [] : [line(0, "+", name)];
   return [...label, ...textLines(text, "+", expand).map((each) => ({ ...each, depth: label.length }))];
 }

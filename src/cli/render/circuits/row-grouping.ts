@@ -8,26 +8,26 @@ import { classifyEffect } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
-import type { Line } from "../line.ts";
+import type { PlanOutputLine } from "../line.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
-import { type DisplayState, stateAppearances } from "./display-states.ts";
+import { type InstanceDisplayStatus, stateAppearances } from "./display-states.ts";
 import { remainingSideEffects } from "./host-differences.ts";
 import { objectTitle } from "./object-title.ts";
 import { createRemovedTriggerFinder } from "./removed-triggers.ts";
-import { describeRowAction, type Tense } from "./row-action.ts";
+import { type ActionVerbTense, describeRowAction } from "./row-action.ts";
 import { renderRowBody } from "./row-body.ts";
 
 /** The information that a plan or report displays for one instance. */
 export interface InstanceDescription {
-  readonly state: DisplayState;
+  readonly state: InstanceDisplayStatus;
   readonly why: string;
-  readonly body: readonly Line[];
+  readonly body: readonly PlanOutputLine[];
   /** The effects on objects that the step does not manage, such as `removes apache2 2.4.57-2`. */
   readonly sideEffects: readonly string[];
 }
 
 /** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
-export interface ChangeListing {
+export interface InstanceChangeList {
   readonly changes: readonly PlannedChange[];
   /** Describes one instance. If `expand` is true, long contents are not truncated. */
   readonly describe: (change: PlannedChange, expand: boolean) => InstanceDescription;
@@ -38,7 +38,7 @@ export interface ChangeListing {
 }
 
 /** One distinct diff within a plan row, with its side effects and the per-host changes that produce it. */
-export interface RowVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
+export interface RowDiffVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
   readonly changes: readonly PlannedChange[];
 }
 
@@ -46,12 +46,12 @@ export interface RowVariant extends Pick<InstanceDescription, "body" | "sideEffe
 export interface StepRow {
   /** The name of the step or handler, such as `config` or `tools["curl"]`. */
   readonly name: string;
-  readonly state: DisplayState;
+  readonly state: InstanceDisplayStatus;
   readonly subject: string;
   readonly why: string;
   /** The changes that the row covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
-  readonly variants: readonly RowVariant[];
+  readonly variants: readonly RowDiffVariant[];
 }
 
 /** The part of a plan or report that shows one circuit. */
@@ -66,7 +66,10 @@ export interface CircuitSection {
 }
 
 /** Creates a listing that describes each planned change in the given tense. */
-export function createPlanListing(changes: readonly PlannedChange[], tense: Tense = "future"): ChangeListing {
+export function createPlanListing(
+  changes: readonly PlannedChange[],
+  tense: ActionVerbTense = "future",
+): InstanceChangeList {
   const changesByAddress = new Map(changes.map((change) => [change.address, change]));
   const causes = createRemovedTriggerFinder(changes);
   const describe = (change: PlannedChange, expand: boolean): InstanceDescription => {
@@ -96,7 +99,7 @@ export const describeUnchanged = ({ unread }: PlannedChange): InstanceDescriptio
   sideEffects: [],
 });
 
-const statesWithoutRow: ReadonlySet<DisplayState> = new Set(["none", "unread", "left_out"]);
+const statesWithoutRow: ReadonlySet<InstanceDisplayStatus> = new Set(["none", "unread", "left_out"]);
 
 /** Returns the title of the section that a change belongs to, which is normally the name of its circuit. */
 export const getSectionTitle = ({ circuit }: PlannedChange): string =>
@@ -109,7 +112,7 @@ export const getSectionTitle = ({ circuit }: PlannedChange): string =>
  * @returns the sections and their rows, ordered by their first instance
  */
 export function groupIntoSections(
-  { changes: all, describe, verb }: ChangeListing,
+  { changes: all, describe, verb }: InstanceChangeList,
   expand: boolean,
 ): readonly CircuitSection[] {
   return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
@@ -125,13 +128,16 @@ export function groupIntoSections(
   });
 }
 
-type DescribedChange = InstanceDescription & { readonly change: PlannedChange };
+type ChangeWithDescription = InstanceDescription & { readonly change: PlannedChange };
 
-const extractChanges = (described: readonly DescribedChange[]): readonly PlannedChange[] =>
+const extractChanges = (described: readonly ChangeWithDescription[]): readonly PlannedChange[] =>
   described.map(({ change }) => change);
 
 /** Counts the affected hosts, as in `3 of 12 hosts will change`. Returns an empty string if there are no hosts. */
-export function formatHostTally(described: readonly DescribedChange[], verb: ChangeListing["verb"]): string {
+export function formatHostTally(
+  described: readonly ChangeWithDescription[],
+  verb: InstanceChangeList["verb"],
+): string {
   const all = collectHosts(extractChanges(described)).size;
   const count = collectHosts(
     extractChanges(described.filter(({ state }) => stateAppearances[state].counts)),
@@ -140,11 +146,11 @@ export function formatHostTally(described: readonly DescribedChange[], verb: Cha
 }
 
 function groupIntoRows(
-  described: readonly DescribedChange[],
-  rowName: RowNamer,
+  described: readonly ChangeWithDescription[],
+  rowName: PlanRowNameFormatter,
   expand: boolean,
 ): readonly StepRow[] {
-  const head = ({ change, state, why }: DescribedChange) => ({
+  const head = ({ change, state, why }: ChangeWithDescription) => ({
     name: rowName(change),
     state,
     subject: objectTitle(change),
@@ -160,7 +166,7 @@ function groupIntoRows(
   }));
 }
 
-function groupIntoVariants(described: readonly DescribedChange[]): readonly RowVariant[] {
+function groupIntoVariants(described: readonly ChangeWithDescription[]): readonly RowDiffVariant[] {
   return [...groupBy(described, getVariantKey).values()].map((variant) => {
     const { body, sideEffects } = variant[0]!;
     return { changes: extractChanges(variant), body, sideEffects };
@@ -176,10 +182,10 @@ export function getVariantKey({ body, sideEffects }: InstanceDescription): strin
   return JSON.stringify([sideEffects, changed.length === 0 ? body : changed]);
 }
 
-type RowNamer = (change: PlannedChange) => string;
+type PlanRowNameFormatter = (change: PlannedChange) => string;
 
 /** Returns a function that names the rows of one circuit. A handler that shares its name with a step gets a suffix. */
-export function createRowNamer(changes: readonly PlannedChange[]): RowNamer {
+export function createRowNamer(changes: readonly PlannedChange[]): PlanRowNameFormatter {
   const steps = new Set(changes.flatMap(({ role, member }) => (role === "step" ? [member] : [])));
   return (change) => {
     if (change.circuit === undefined) return change.address;

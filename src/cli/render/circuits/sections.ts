@@ -17,18 +17,18 @@
  */
 import type { Colors } from "picocolors/types";
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
-import type { Line } from "../line.ts";
+import type { PlanOutputLine } from "../line.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
 import { stateAppearances } from "./display-states.ts";
 import {
-  type ChangeListing,
   type CircuitSection,
   groupIntoSections,
-  type RowVariant,
+  type InstanceChangeList,
+  type RowDiffVariant,
   type StepRow,
 } from "./row-grouping.ts";
 
-export interface SectionOptions {
+export interface CircuitSectionOptions {
   readonly colors: Colors;
   readonly width: number;
   readonly expand: boolean;
@@ -47,7 +47,7 @@ const maxListedVariants = 5;
 const maxListedSideEffects = 40;
 
 /** Renders a section for each circuit of a listing. Returns an empty string if there are no rows to show. */
-export function renderSections(listing: ChangeListing, options: SectionOptions): string {
+export function renderSections(listing: InstanceChangeList, options: CircuitSectionOptions): string {
   const sections = groupIntoSections(listing, options.expand).map((section) => ({
     section,
     columns: measureColumns(section, options.width),
@@ -63,7 +63,7 @@ export function renderSections(listing: ChangeListing, options: SectionOptions):
 /** The width of the prefix before the name in a row, which consists of the indentation, the mark and a space. */
 const markWidth = 4;
 
-function renderSection(section: CircuitSection, layout: RowLayout, options: SectionOptions): string {
+function renderSection(section: CircuitSection, layout: RowLayout, options: CircuitSectionOptions): string {
   const circuit = sanitizeText(section.circuit);
   const title = `${circuit}${section.tally && `    ${section.tally}`}`;
   const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
@@ -107,7 +107,7 @@ function renderRow(
   row: StepRow,
   section: CircuitSection,
   layout: RowLayout,
-  options: SectionOptions,
+  options: CircuitSectionOptions,
 ): string {
   const { colors, width } = options;
   const appearance = stateAppearances[row.state];
@@ -182,7 +182,7 @@ const hostsCell = (row: StepRow, section: CircuitSection): string =>
 function hostLines(
   row: StepRow,
   section: CircuitSection,
-  { colors, width, expand }: SectionOptions,
+  { colors, width, expand }: CircuitSectionOptions,
 ): readonly string[] {
   const names = [...collectHosts(row.changes)];
   const isCounted = hostNames(row, section) === undefined;
@@ -196,7 +196,7 @@ function formatHostList(names: readonly string[], all: boolean): string {
   return `${shown.map(sanitizeText).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
 }
 
-function renderVariants(row: StepRow, options: SectionOptions): readonly string[] {
+function renderVariants(row: StepRow, options: CircuitSectionOptions): readonly string[] {
   const { variants } = row;
   if (variants.length === 1) return renderVariantBody(variants[0]!, options);
   const { colors, width } = options;
@@ -216,7 +216,10 @@ function renderVariants(row: StepRow, options: SectionOptions): readonly string[
   ];
 }
 
-function renderVariantBody({ body, sideEffects }: RowVariant, options: SectionOptions): readonly string[] {
+function renderVariantBody(
+  { body, sideEffects }: RowDiffVariant,
+  options: CircuitSectionOptions,
+): readonly string[] {
   const shown = options.expand ? sideEffects : sideEffects.slice(0, maxListedSideEffects);
   const more = sideEffects.length - shown.length;
   return [
@@ -233,8 +236,8 @@ function renderVariantBody({ body, sideEffects }: RowVariant, options: SectionOp
  * mark.
  */
 function renderDiffLine(
-  { mark, depth, text, note }: Line,
-  { colors, width }: SectionOptions,
+  { mark, depth, text, note }: PlanOutputLine,
+  { colors, width }: CircuitSectionOptions,
 ): readonly string[] {
   const indent = `      ${"  ".repeat(depth)}`;
   const color =

@@ -5,7 +5,7 @@ import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/co
 import { containsAnyMark } from "../../../values/marks.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
-import { isHiddenLine, type Line, line } from "../line.ts";
+import { isHiddenLine, line, type PlanOutputLine } from "../line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
@@ -24,7 +24,7 @@ export function settingLines(
   old: Value | undefined,
   now: Value | undefined,
   isOnlyChange: boolean,
-): Line[] {
+): PlanOutputLine[] {
   const [before, after] = [nullToUndefined(old), nullToUndefined(now)];
   if (hasHiddenValue(before) || hasHiddenValue(after))
     return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
@@ -86,7 +86,7 @@ export function renderTextChange(
   before: string | undefined,
   after: string | undefined,
   now: Value | undefined,
-): Line[] {
+): PlanOutputLine[] {
   if (now !== undefined && isUnknown(now))
     return [line(0, "~", `${formatContentSize(before ?? "")} -> ${knownAfterApply}`)];
   if ((before !== undefined && isBinary(before)) || (after !== undefined && isBinary(after)))
@@ -110,13 +110,13 @@ export function renderTextChange(
 }
 
 /** Returns a line such as `(120 bytes on the host, not shown)` for file content that was not downloaded. */
-export const renderHiddenContent = (placeholder: string): Line =>
+export const renderHiddenContent = (placeholder: string): PlanOutputLine =>
   line(0, "-", `(${formatContentSize(placeholder)} on the host, not shown)`);
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");
 
 /** Returns the lines of a string with the given mark. Long content is truncated unless `expand` is true. */
-export function textLines(text: string, mark: "+" | " ", expand: boolean): Line[] {
+export function textLines(text: string, mark: "+" | " ", expand: boolean): PlanOutputLine[] {
   const lines = (text.endsWith("\n") ? text.slice(0, -1) : text).split("\n");
   const more = expand ? 0 : lines.length - maxPreviewLines;
   // Omitting a single line would save no space, because the notice also takes up a line.

@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
-import { type Line, line } from "../line.ts";
+import { line, type PlanOutputLine } from "../line.ts";
 import { getEntries } from "../value-lines.ts";
 import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
 import { nullToUndefined, renderTextChange } from "./setting-lines.ts";
@@ -16,7 +16,7 @@ import { isWithheldByImport } from "./unstored-differences.ts";
  * Returns the diff for a file that is copied from a local `source`, or undefined if the plan does not include the
  * contents.
  */
-export function renderSourceFileDiff(change: PlannedChange): readonly Line[] | undefined {
+export function renderSourceFileDiff(change: PlannedChange): readonly PlanOutputLine[] | undefined {
   const { before, after } = change;
   const { contents } = change.decision;
   if (contents === undefined || nullToUndefined(getEntries(after).get("source")) === undefined)

@@ -6,14 +6,14 @@
 import type { Colors } from "picocolors/types";
 import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
-import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unread-hosts.ts";
 import type { ChangeResult } from "./apply-results.ts";
 import { plannedLabel, stateAppearances } from "./display-states.ts";
 import { describeCoverage } from "./run-scope.ts";
 
 /** The effects that have their own count in the summary line, in display order. */
-const countedEffects: readonly Effect[] = [
+const countedEffects: readonly ChangeEffect[] = [
   "new",
   "taken_over",
   "adopted",
@@ -25,7 +25,7 @@ const countedEffects: readonly Effect[] = [
   "recorded",
 ];
 
-interface CountsOptions {
+interface SummaryLineOptions {
   readonly colors: Colors;
   readonly width: number;
 }
@@ -33,7 +33,7 @@ interface CountsOptions {
 const heading = "Plan:";
 
 /** Returns the last paragraph of a plan, with its heading. */
-export const renderPlanSummary = (plan: Plan, { colors, width }: CountsOptions): string =>
+export const renderPlanSummary = (plan: Plan, { colors, width }: SummaryLineOptions): string =>
   wrap(`${heading} ${formatPlanCounts(plan)}`, width)
     .join("\n")
     .replace(heading, colors.bold);
@@ -61,14 +61,14 @@ export function formatResultCounts(results: readonly ChangeResult[], imported: n
 export const formatCompletedCounts = (results: readonly ChangeResult[]): string =>
   formatEffectCounts(results, 0, applyWording);
 
-type CountedChange = Pick<ChangeResult, "change" | "effect">;
+type ChangeWithEffect = Pick<ChangeResult, "change" | "effect">;
 
 /** The words that differ between the counts of a plan and those of an apply. */
 interface SummaryWording {
   readonly change: string;
   readonly import: string;
   readonly run: string;
-  readonly label: (effect: Effect) => string;
+  readonly label: (effect: ChangeEffect) => string;
 }
 
 const planWording: SummaryWording = {
@@ -85,12 +85,12 @@ const applyWording: SummaryWording = {
 };
 
 const filterByEffect = (
-  all: readonly CountedChange[],
-  test: (effect: Effect) => boolean,
+  all: readonly ChangeWithEffect[],
+  test: (effect: ChangeEffect) => boolean,
 ): readonly PlannedChange[] => all.filter(({ effect }) => test(effect)).map(({ change }) => change);
 
 function formatEffectCounts(
-  all: readonly CountedChange[],
+  all: readonly ChangeWithEffect[],
   imported: number,
   wording: SummaryWording,
 ): string {
@@ -108,7 +108,7 @@ function formatEffectCounts(
 }
 
 function formatSummary(
-  all: readonly CountedChange[],
+  all: readonly ChangeWithEffect[],
   imported: number,
   wording: SummaryWording,
   unneeded = 0,

@@ -6,13 +6,13 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import { type Line, line } from "../line.ts";
+import { line, type PlanOutputLine } from "../line.ts";
 import { getEntries } from "../value-lines.ts";
 
 export const isHash = (value: Value | undefined): boolean =>
   typeof value?.data === "string" && /^[0-9a-f]{64}$/.test(value.data);
 
-export const renderSecretDrift = (name: string): Line =>
+export const renderSecretDrift = (name: string): PlanOutputLine =>
   line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
@@ -39,7 +39,7 @@ export function renderUnstoredDifferences(
   before: Value,
   after: Value,
   shown: readonly string[],
-): readonly Line[] {
+): readonly PlanOutputLine[] {
   const [old, now] = [getEntries(before), getEntries(after)];
   const isSet = (name: string): boolean => now.has(name) && !isNull(now.get(name)!);
   return Object.entries(attributes).flatMap(([name, { writeOnly, follows = [] }]) => {

@@ -5,31 +5,31 @@
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import {
-  type DisplayState,
+  type InstanceDisplayStatus,
   plannedLabel,
-  type StateAppearance,
+  type StatusAppearance,
   stateAppearances,
 } from "../circuits/display-states.ts";
 import { objectTitle } from "../circuits/object-title.ts";
 import {
-  type ChangeListing,
   createRowNamer,
   formatHostTally,
   getSectionTitle,
   getVariantKey,
+  type InstanceChangeList,
   type InstanceDescription,
 } from "../circuits/row-grouping.ts";
 import { lineText } from "../line.ts";
 
-export interface PageData {
-  readonly states: readonly (StateAppearance & { readonly name: string })[];
+export interface HtmlReportData {
+  readonly states: readonly (StatusAppearance & { readonly name: string })[];
   readonly texts: readonly string[];
   /** The diffs, each as a list of indices into `texts`. The first character of each line is its mark. */
   readonly bodies: readonly (readonly number[])[];
   readonly circuits: readonly {
     readonly name: string;
     readonly tally: string;
-    readonly cells: readonly Cell[];
+    readonly cells: readonly HostStepCell[];
   }[];
   /** The number of instances whose diffs were omitted to limit the size of the page. */
   readonly omitted: number;
@@ -39,7 +39,7 @@ export interface PageData {
  * One cell of the report's host-by-step matrix, encoded as indices into the `texts`, `states` and `bodies` tables.
  * Cells share a `variant` number if their diffs are identical apart from context lines.
  */
-type Cell = readonly [
+type HostStepCell = readonly [
   host: number,
   step: number,
   subject: number,
@@ -81,7 +81,12 @@ class StringPool extends Map<string, number> {
   }
 }
 
-export function buildPageData({ changes: all, describe, verb, isApplied }: ChangeListing): PageData {
+export function buildPageData({
+  changes: all,
+  describe,
+  verb,
+  isApplied,
+}: InstanceChangeList): HtmlReportData {
   const [texts, bodies, variants] = [new StringPool(), new StringPool(), new StringPool()];
   const stateNames = Object.keys(stateAppearances);
   const text = (shown: string): number => texts.indexOf(sanitizeText(shown));
@@ -101,7 +106,7 @@ export function buildPageData({ changes: all, describe, verb, isApplied }: Chang
     const described = changes.map((change) => ({ change, ...describe(change, true) }));
     const rowName = createRowNamer(changes);
     const cells = described.map(
-      ({ change, ...one }): Cell => [
+      ({ change, ...one }): HostStepCell => [
         text(change.host ?? "(no host)"),
         text(rowName(change)),
         text(one.state === "left_out" ? "" : objectTitle(change)),
@@ -117,7 +122,7 @@ export function buildPageData({ changes: all, describe, verb, isApplied }: Chang
     states: Object.entries(stateAppearances).map(([name, appearance]) => ({
       name,
       ...appearance,
-      label: isApplied ? appearance.label : plannedLabel(name as DisplayState),
+      label: isApplied ? appearance.label : plannedLabel(name as InstanceDisplayStatus),
     })),
     texts: [...texts.keys()],
     bodies: [...bodies.keys()].map((indices) => JSON.parse(indices) as number[]),

@@ -12,10 +12,10 @@ import { stateAppearances } from "../circuits/display-states.ts";
 import {
   type CircuitSection,
   groupIntoSections,
-  type RowVariant,
+  type RowDiffVariant,
   type StepRow,
 } from "../circuits/row-grouping.ts";
-import { type Line, lineText } from "../line.ts";
+import { lineText, type PlanOutputLine } from "../line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
 
@@ -37,7 +37,7 @@ const maxOmittedNameLength = 40;
 /**
  * A section of the Markdown report that may be dropped to meet the size limit. Dropped sections are listed by `name`.
  */
-interface ReportPart {
+interface MarkdownReportSection {
   readonly name: string;
   readonly text: string;
 }
@@ -58,7 +58,7 @@ export function reportMarkdown(report: RunReport, diagnostics: readonly Diagnost
 }
 
 /** Joins the parts that fit within the size limit, in order, and appends a notice that names the omitted parts. */
-function joinWithinSizeLimit(head: string, parts: readonly ReportPart[]): string {
+function joinWithinSizeLimit(head: string, parts: readonly MarkdownReportSection[]): string {
   let text = head;
   let room = maxCommentBytes - omissionNoticeBytes - Buffer.byteLength(head);
   const omitted: string[] = [];
@@ -99,7 +99,7 @@ function hostsText({ changes }: Pick<StepRow, "changes">, hosts: ReadonlySet<str
     : `${names.length} of ${formatHostCount(hosts.size)}`;
 }
 
-function rowParts(section: CircuitSection): readonly ReportPart[] {
+function rowParts(section: CircuitSection): readonly MarkdownReportSection[] {
   const byTitle = groupBy(section.rows, formatRowTitle);
   return section.rows.flatMap((row) => {
     const title = formatRowTitle(row);
@@ -112,7 +112,7 @@ const formatRowTitle = ({ state, name, subject }: StepRow): string =>
   `${stateAppearances[state].mark} ${name}: ${subject}`;
 
 /** Returns the collapsible diff for a row, or an empty list if the row has no diff and no side effects. */
-function rowPart(section: CircuitSection, row: StepRow, title: string): readonly ReportPart[] {
+function rowPart(section: CircuitSection, row: StepRow, title: string): readonly MarkdownReportSection[] {
   const variants = row.variants.filter(({ body, sideEffects }) => body.length > 0 || sideEffects.length > 0);
   if (variants.length === 0) return [];
   const content = variants.map((variant) => {
@@ -124,15 +124,15 @@ function rowPart(section: CircuitSection, row: StepRow, title: string): readonly
   return [{ name, text: renderCollapsible(title, content.join("\n")) }];
 }
 
-const variantLines = ({ body, sideEffects }: RowVariant): readonly string[] => [
+const variantLines = ({ body, sideEffects }: RowDiffVariant): readonly string[] => [
   ...sideEffects.map((text) => `! also ${text}`),
   ...body.map(diffLine),
 ];
 
 /** Formats a line for a `diff` code block, in which syntax highlighters expect `!` as the mark of a changed line. */
-const diffLine = (line: Line): string => lineText(line).replace(/^~/, "!");
+const diffLine = (line: PlanOutputLine): string => lineText(line).replace(/^~/, "!");
 
-const appendixPart = ({ title, text }: ReportAppendix): ReportPart => ({
+const appendixPart = ({ title, text }: ReportAppendix): MarkdownReportSection => ({
   name: title,
   text: renderCollapsible(title, renderCodeBlock(text.split("\n"), "text")),
 });

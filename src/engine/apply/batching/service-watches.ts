@@ -8,7 +8,7 @@ import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { PlanningResult } from "../../plan/planning-result.ts";
 import type { ApplyTask } from "../apply-task.ts";
 
-export interface ServiceWatches {
+export interface ServiceMonitorTracker {
   /**
    * Runs a task after the service watches that it depends on have finished.
    *
@@ -22,7 +22,7 @@ export interface ServiceWatches {
 
 export function createServiceWatches(
   decided: Pick<PlanningResult, "others" | "hostSchedules">,
-): ServiceWatches {
+): ServiceMonitorTracker {
   const followed = findFollowedHandlers(decided);
   /**
    * The handlers that are monitoring a service, keyed by resource. `over` resolves when monitoring has ended on all

@@ -9,10 +9,10 @@ import { isEntries } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { createScopeFactory, type ScopeFactory } from "../names/scope-factory.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { anyTypeConstraint } from "../variables/constraint.ts";
-import { type CheckedHosts, checkHosts } from "./host-values.ts";
+import { checkHosts, type HostValidationResult } from "./host-values.ts";
 
 /**
  * Reports invalid host definitions in all circuits. Values that depend on resources are still unknown and are skipped.
@@ -21,7 +21,7 @@ export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
   evalContext: EvaluationContext,
   schema: ProviderSchema,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   const check = createHostsChecker(evalContext, schema);
   for (const module of modules) {
@@ -34,15 +34,15 @@ export function checkCircuitHosts(
  * Overrides for the locals that contain invalid host definitions, keyed by module and local name. Each invalid part is
  * replaced by an unknown value so that validation can continue.
  */
-export type UsableHosts = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
+export type InvalidHostOverrides = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
 
 /** Reports all host errors, and returns replacement values in which the invalid hosts and settings are unknown. */
 export function findUsableHosts(
   modules: readonly ModuleInstance[],
   evalContext: EvaluationContext,
   schema: ProviderSchema,
-  problems: Problems,
-): UsableHosts {
+  problems: DiagnosticCollector,
+): InvalidHostOverrides {
   const check = createHostsChecker(evalContext, schema);
   const checkModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
     const values = new Map<string, Value>();
@@ -61,7 +61,10 @@ export function findUsableHosts(
   return new Map(modules.map((module) => [module, checkModule(module)]));
 }
 
-type HostsChecker = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
+type HostsChecker = (
+  circuit: Circuit,
+  module: ModuleInstance,
+) => HostValidationResult & { readonly scope: Scope };
 
 function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsChecker {
   // Use a throwaway cache. All resources are still unknown here, so these results must not leak into planning.
@@ -84,7 +87,7 @@ function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSche
 }
 
 /** Returns the host map with every invalid host or setting replaced by an unknown value. */
-function replaceInvalidHosts(all: Value, { unusable }: CheckedHosts): Value {
+function replaceInvalidHosts(all: Value, { unusable }: HostValidationResult): Value {
   const unknown = unknownValue(dynamicType);
   // If the whole map is sensitive, its host names must not end up in instance addresses.
   if (!isEntries(all.data) || isMarked(all, "sensitive")) return unknown;

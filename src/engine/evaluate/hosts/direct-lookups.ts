@@ -9,8 +9,8 @@ import {
   rewriteExpression,
   runOnceInstancesRoot,
 } from "../../../compiler/index.ts";
-import type { Resolution } from "../../../lang/eval/scope.ts";
-import type { Body, Expression } from "../../../lang/hcl/tree.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
+import type { Expression, HclBody } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -19,7 +19,7 @@ import type { ResourceAccess, ResourceValues } from "../resources/resource-value
 /**
  * Returns a copy of the body in which each compiler-generated expression is replaced by its equivalent direct lookup.
  */
-export const withDirectLookups = (body: Body): Body => rewriteBody(body, toDirectLookups);
+export const withDirectLookups = (body: HclBody): HclBody => rewriteBody(body, toDirectLookups);
 
 /** Caches rewritten expressions, because module inputs and outputs are evaluated once per instance or host. */
 const rewrittenExpressions = new WeakMap<Expression, Expression>();
@@ -53,7 +53,7 @@ export function resolveDirectLookup(
   steps: readonly PathStep[],
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   const [local, host] = steps.map((step) => ("key" in step ? step.key : undefined));
   const address = inModule(module.address, local!);
   if (root === runOnceInstancesRoot) {

@@ -8,7 +8,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/tree.ts";
 
 /** Looks up the source ranges of the hosts of one circuit. */
-export interface HostRanges {
+export interface HostSourceRanges {
   /** Returns the range of the host's name, or of the whole `hosts` expression if the name is not a literal key. */
   name(host: string): SourceRange;
   /** Returns the range of the host's value. */
@@ -22,18 +22,18 @@ export interface HostRanges {
 /** The maximum number of local value references to follow. A longer chain could overflow the stack. */
 const maxLocalChainLength = 200;
 
-type ObjectItem = ObjectExpression["items"][number];
+type ObjectExpressionItem = ObjectExpression["items"][number];
 
 /** Creates the range lookup for a `hosts` expression. It follows local values and calls of `merge` and `tomap`. */
 export function createHostRanges(
   hosts: Expression,
   locals: ReadonlyMap<string, NamedExpression>,
-): HostRanges {
+): HostSourceRanges {
   /**
    * Finds the key-value pair for `key` in an object expression. `seen` tracks the locals already searched, to avoid
    * infinite recursion.
    */
-  const findItem = (object: Expression, key: string, seen: Set<string>): ObjectItem | undefined => {
+  const findItem = (object: Expression, key: string, seen: Set<string>): ObjectExpressionItem | undefined => {
     switch (object.kind) {
       case "parentheses":
         return findItem(object.inner, key, seen);

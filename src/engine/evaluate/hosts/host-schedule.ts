@@ -11,7 +11,7 @@ import { compareText } from "../../../values/set-order.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../../values/walk.ts";
 import type { Plan } from "../../plan.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 import { matchesHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 import { checkHostPattern } from "./unknown-host.ts";
@@ -35,7 +35,7 @@ export interface HostSchedule {
 }
 
 /** The hosts from which the batches of a circuit are computed. */
-export interface ScheduleHosts {
+export interface HostScheduleInput {
   /** The circuit's hosts that appear in the plan, including hosts that were removed from the configuration. */
   readonly planned: readonly string[];
   /** The hosts that have planned changes. */
@@ -44,7 +44,12 @@ export interface ScheduleHosts {
 }
 
 /** Validates a circuit's `rollout` block before planning. Settings whose values are still unknown are skipped. */
-export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, problems: Problems): void {
+export function checkRollout(
+  circuit: Circuit,
+  all: Inventory,
+  scope: Scope,
+  problems: DiagnosticCollector,
+): void {
   const { rollout } = circuit;
   if (rollout === undefined) return;
   const reader = new RolloutSettingReader(scope, 0, problems, "passed");
@@ -63,9 +68,9 @@ export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, pro
  */
 export function evaluateHostSchedule(
   circuit: Circuit,
-  hosts: ScheduleHosts,
+  hosts: HostScheduleInput,
   scope: Scope,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): HostSchedule {
   const { rollout } = circuit;
   const common = { circuit: circuit.name, order: circuit.order, onFailure: circuit.onFailure };
@@ -146,10 +151,15 @@ function assignBatches(hosts: readonly string[], sizes: readonly number[]): Read
 class RolloutSettingReader {
   readonly #scope: Scope;
   readonly #hosts: number;
-  readonly #problems: Problems;
+  readonly #problems: DiagnosticCollector;
   readonly #unknown: "error" | "passed";
 
-  constructor(scope: Scope, hosts: number, problems: Problems, unknown: "error" | "passed" = "error") {
+  constructor(
+    scope: Scope,
+    hosts: number,
+    problems: DiagnosticCollector,
+    unknown: "error" | "passed" = "error",
+  ) {
     this.#unknown = unknown;
     this.#scope = scope;
     this.#hosts = hosts;

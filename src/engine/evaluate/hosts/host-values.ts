@@ -13,9 +13,9 @@ import {
   hostSettings,
   invalidHostNameError,
   isHostName,
-  type LoginInput,
   loginInputFromValue,
   sensitiveHostsError,
+  type UnvalidatedLoginValue,
 } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -32,9 +32,9 @@ import {
 } from "../../../values/schema/schema.ts";
 import { isMarked, isNull, type Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/walk.ts";
-import { createHostRanges, type HostRanges } from "./host-ranges.ts";
+import { createHostRanges, type HostSourceRanges } from "./host-ranges.ts";
 
-export interface HostsToCheck {
+export interface HostValidationInput {
   /** The circuit's `hosts` expression, as the user wrote it. */
   readonly hosts: Expression;
   readonly locals: ReadonlyMap<string, NamedExpression>;
@@ -45,7 +45,7 @@ export interface HostsToCheck {
   readonly ssh: BlockSchema;
 }
 
-export interface CheckedHosts {
+export interface HostValidationResult {
   /** The diagnostics from evaluating the `hosts` expression. */
   readonly unevaluated: readonly Diagnostic[];
   /** The errors for invalid host names and settings. */
@@ -55,7 +55,13 @@ export interface CheckedHosts {
 }
 
 /** Evaluates a circuit's `hosts` expression and validates the name and settings of every host. */
-export function checkHosts({ hosts, locals, scope, rawScope: given, ssh }: HostsToCheck): CheckedHosts {
+export function checkHosts({
+  hosts,
+  locals,
+  scope,
+  rawScope: given,
+  ssh,
+}: HostValidationInput): HostValidationResult {
   const { value, diagnostics } = evaluate(hosts, scope);
   // The compiler only inspects the source text, so it cannot detect a value that a function marks as sensitive.
   if (isMarked(value, "sensitive"))
@@ -87,10 +93,10 @@ function knownEntries(value: Value): ReadonlyMap<string, Value> | undefined {
 class HostValidator {
   readonly problems: Diagnostic[] = [];
   readonly unusable = new Map<string, Set<string>>();
-  readonly #ranges: HostRanges;
+  readonly #ranges: HostSourceRanges;
   readonly #ssh: BlockSchema;
 
-  constructor(ranges: HostRanges, ssh: BlockSchema) {
+  constructor(ranges: HostSourceRanges, ssh: BlockSchema) {
     this.#ranges = ranges;
     this.#ssh = ssh;
   }
@@ -111,7 +117,7 @@ class HostValidator {
   }
 
   /** Combines a host's value with the source ranges of its settings. */
-  #withRanges(name: string, host: Value): LoginInput {
+  #withRanges(name: string, host: Value): UnvalidatedLoginValue {
     const whole = loginInputFromValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
     const entries = [...host.data].map(([setting, value]) => ({

@@ -4,7 +4,7 @@
  */
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Body } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/tree.ts";
 
 /**
  * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls.
@@ -31,7 +31,7 @@ export function withCallSettings(
  * Sets the source range of each inherited SSH setting to its definition in the calling module. An invalid setting is
  * then reported once, instead of for every step that inherits it.
  */
-function withLoginRanges(body: Body, ranges: ReadonlyMap<string, SourceRange>): Body {
+function withLoginRanges(body: HclBody, ranges: ReadonlyMap<string, SourceRange>): HclBody {
   const items = body.items.map((ssh) => {
     if (ssh.kind !== "block" || ssh.type !== "ssh") return ssh;
     const settings = ssh.body.items.map((item) => {

@@ -7,8 +7,8 @@ import { isUnknown } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
-import type { Problems } from "../problems.ts";
-import { type Expansion, expand } from "../resources/expansion.ts";
+import type { DiagnosticCollector } from "../problems.ts";
+import { expand, type InstanceExpansion } from "../resources/expansion.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import type { ModuleInstance } from "./module-instance.ts";
 
@@ -23,8 +23,8 @@ export function expandCall(
   { name, member, forEach, count }: ModuleCall,
   evalContext: Omit<EvaluationContext, "isFixed" | "fixed">,
   unset: "error" | "unknown",
-  problems: Problems,
-): Expansion | "unknown" | undefined {
+  problems: DiagnosticCollector,
+): InstanceExpansion | "unknown" | undefined {
   const everything = { ...evalContext, isFixed: () => false, fixed: new Map() };
   const scopes = createScopeFactory(everything, unknownResources, (problem) => problems.report(problem));
   const scope = scopes.scope({}, undefined, module);

@@ -7,8 +7,8 @@ import type { Configuration, ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, inModule, withKey } from "../../../values/address.ts";
 import { type InstanceBindings, unknownBindings } from "../names/instance-bindings.ts";
-import type { Problems } from "../problems.ts";
-import { type Expansion, getInstanceBindings, listInstanceKeys } from "../resources/expansion.ts";
+import type { DiagnosticCollector } from "../problems.ts";
+import { getInstanceBindings, type InstanceExpansion, listInstanceKeys } from "../resources/expansion.ts";
 
 /** The root module, or one instance of a child module. */
 export interface ModuleInstance {
@@ -20,16 +20,16 @@ export interface ModuleInstance {
   /** The value of `path.module`, which is relative to the root module's directory. */
   readonly directory: string;
   /** The call that created this instance, or undefined for the root module. */
-  readonly caller: Caller | undefined;
+  readonly caller: ParentModuleCall | undefined;
   /**
    * Returns the instances of the named module call, or undefined if the call does not exist or its source is not a
    * local path.
    */
-  called(name: string): CalledModule | undefined;
+  called(name: string): ModuleCallInstances | undefined;
 }
 
 /** The module call that created a module instance, and the module that contains the call. */
-export interface Caller {
+export interface ParentModuleCall {
   readonly module: ModuleInstance;
   readonly call: ModuleCall;
   /** The instance key that the call's `count` or `for_each` assigned to the module instance. */
@@ -39,17 +39,20 @@ export interface Caller {
 }
 
 /** The instances of one module call. */
-export interface CalledModule {
+export interface ModuleCallInstances {
   /**
    * The evaluated `count` or `for_each`. If it is `unknown`, a single placeholder without a key represents all
    * instances.
    */
-  readonly expansion: Expansion | "unknown";
+  readonly expansion: InstanceExpansion | "unknown";
   readonly instances: ReadonlyMap<InstanceKey, ModuleInstance>;
 }
 
 /** Determines the instances of a module call. Returns undefined after reporting an error. */
-export type ExpandCall = (module: ModuleInstance, call: ModuleCall) => Expansion | "unknown" | undefined;
+export type ModuleCallExpander = (
+  module: ModuleInstance,
+  call: ModuleCall,
+) => InstanceExpansion | "unknown" | undefined;
 
 /**
  * Creates the root module instance. Child instances are created on demand.
@@ -58,8 +61,8 @@ export type ExpandCall = (module: ModuleInstance, call: ModuleCall) => Expansion
  */
 export function createRootModule(
   configuration: Configuration,
-  expandCall: ExpandCall,
-  problems: Problems,
+  expandCall: ModuleCallExpander,
+  problems: DiagnosticCollector,
 ): ModuleInstance {
   const resourcesByConfiguration = new Map<Configuration, ReadonlySet<string>>();
   const createInstance = (
@@ -69,7 +72,7 @@ export function createRootModule(
     const resources =
       resourcesByConfiguration.get(called) ?? new Set(called.resources.map((resource) => resource.address));
     resourcesByConfiguration.set(called, resources);
-    const known = new Map<string, CalledModule | undefined>();
+    const known = new Map<string, ModuleCallInstances | undefined>();
     const expanding = new Set<string>();
     const module: ModuleInstance = {
       address,
@@ -98,8 +101,8 @@ export function createRootModule(
     module: ModuleInstance,
     call: ModuleCall,
     called: Configuration,
-    expansion: Expansion | "unknown",
-  ): CalledModule {
+    expansion: InstanceExpansion | "unknown",
+  ): ModuleCallInstances {
     const directory = relativeDirectory(module.directory, call.source ?? ".");
     const instances = new Map<InstanceKey, ModuleInstance>();
     for (const key of expansion === "unknown" ? [undefined] : listInstanceKeys(expansion)) {
@@ -125,7 +128,7 @@ export function* moduleInstances(root: ModuleInstance): Iterable<ModuleInstance>
  * Returns the calls that lead to a module, innermost first. Every resource in the module inherits the `depends_on` of
  * these calls.
  */
-export const listCallers = ({ caller }: ModuleInstance): readonly Caller[] =>
+export const listCallers = ({ caller }: ModuleInstance): readonly ParentModuleCall[] =>
   caller === undefined ? [] : [caller, ...listCallers(caller.module)];
 
 /** Returns a child module's directory in the form that OpenTofu uses, such as `modules/web` or `../shared`. */

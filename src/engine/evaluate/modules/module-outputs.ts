@@ -1,13 +1,13 @@
 /** @module Resolves references to the outputs of child modules. */
-import type { Output } from "../../../compiler/index.ts";
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { OutputBlock } from "../../../compiler/index.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import { containsMark, withMark } from "../../../values/marks.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
 import { toDirectLookups } from "../hosts/direct-lookups.ts";
-import { evaluateInModule, type ValueResolver } from "../names/named-values.ts";
+import { evaluateInModule, type NamedValueResolver } from "../names/named-values.ts";
 import { undeclaredReferenceError, unknownInstanceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
@@ -19,12 +19,12 @@ import type { ModuleInstance } from "./module-instance.ts";
 
 /** Resolves a `module.NAME` reference, including the instance key and output name if they follow it. */
 export function resolveModule(
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   steps: readonly PathStep[],
   name: string,
   from: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   const calls = from.configuration.modules;
   if (!calls.has(name)) return undeclaredReferenceError("module", name, calls.keys());
   const { expansion, instances } = from.called(name) ?? { expansion: "unknown" };
@@ -56,8 +56,8 @@ export function resolveModule(
  * evaluate the whole output instead, for example because it is constant and can be cached.
  */
 function evaluateOutputEntry(
-  { evalContext, scope }: ValueResolver,
-  { name, expression, sensitive, ephemeral }: Output,
+  { evalContext, scope }: NamedValueResolver,
+  { name, expression, sensitive, ephemeral }: OutputBlock,
   module: ModuleInstance,
   step: PathStep | undefined,
   accesses: ResourceAccess[] | undefined,
@@ -68,8 +68,8 @@ function evaluateOutputEntry(
 }
 
 const evaluateOutput = (
-  resolver: ValueResolver,
-  output: Output,
+  resolver: NamedValueResolver,
+  output: OutputBlock,
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
 ): Value =>
@@ -88,7 +88,7 @@ const evaluateOutput = (
   });
 
 const evaluateAllOutputs = (
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
 ): Value =>

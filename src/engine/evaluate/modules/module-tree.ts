@@ -2,7 +2,7 @@
 import type { Configuration } from "../../../compiler/index.ts";
 
 /** The configuration of a module, with its position in the module tree. */
-export interface CalledConfiguration {
+export interface ModuleTreeEntry {
   readonly configuration: Configuration;
   /** The names of the module calls that lead to this module, outermost first. It is empty for the root module. */
   readonly path: readonly string[];
@@ -12,7 +12,7 @@ export interface CalledConfiguration {
 export function* walkConfigurations(
   configuration: Configuration,
   path: readonly string[] = [],
-): Iterable<CalledConfiguration> {
+): Iterable<ModuleTreeEntry> {
   yield { configuration, path };
   for (const call of configuration.modules.values()) {
     if (call.configuration !== undefined) yield* walkConfigurations(call.configuration, [...path, call.name]);

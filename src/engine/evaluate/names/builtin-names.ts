@@ -1,5 +1,5 @@
 /** @module Resolves the built-in names that need no declaration: `each`, `count`, `path` and the workspace. */
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { InstanceBindings } from "./instance-bindings.ts";
@@ -11,7 +11,7 @@ import { missingRepetitionError, unsupportedAttributeError } from "./reference-e
  */
 export const circuitOnlyRoots = new Set(["host", "step", "handler", "circuit"]);
 
-export const circuitOnlyError = (root: string): Resolution => ({
+export const circuitOnlyError = (root: string): ReferenceResolution => ({
   code: "reference-not-allowed",
   summary: `Invalid reference to "${root}"`,
   detail: `The "${root}" object is available only in the steps and handlers of a circuit.`,
@@ -48,7 +48,7 @@ export function resolveBuiltinName(
   self: InstanceBindings,
   { directory }: ModuleInstance,
   workspace: string,
-): Resolution {
+): ReferenceResolution {
   switch (root) {
     case "each":
       if (self.each === undefined) return missingRepetitionError("each", "for_each");

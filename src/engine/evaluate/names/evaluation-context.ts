@@ -1,12 +1,12 @@
 /** @module Defines the evaluation context that all phases of a run share. */
-import type { Variable } from "../../../compiler/index.ts";
+import type { VariableBlock } from "../../../compiler/index.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
-import type { Constraint } from "../variables/constraint.ts";
+import type { VariableTypeConstraint } from "../variables/constraint.ts";
 
 /** The modules, variables and functions that expressions can use. They are the same in every phase of a run. */
 export interface EvaluationContext {
@@ -16,7 +16,7 @@ export interface EvaluationContext {
   /** The raw values of the root module's variables, before type conversion. */
   readonly rawVariables: ReadonlyMap<string, Value>;
   /** The type constraints of the variables in all modules. */
-  readonly constraints: ReadonlyMap<Variable, Constraint>;
+  readonly constraints: ReadonlyMap<VariableBlock, VariableTypeConstraint>;
   /**
    * Checks whether a local value, variable or output is independent of all resources. `name` includes the module path.
    */
@@ -33,7 +33,7 @@ export interface EvaluationContext {
     root: string,
     steps: readonly PathStep[],
     module: ModuleInstance,
-  ) => Resolution | undefined;
+  ) => ReferenceResolution | undefined;
   /** The cache for locals, variables and outputs that do not depend on any resource. */
   readonly fixed: Map<string, CachedValue>;
 }

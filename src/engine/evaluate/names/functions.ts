@@ -11,7 +11,7 @@ import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 
 /** The times that time-dependent functions return. */
-export interface FunctionClock {
+export interface TimeFunctionClock {
   readonly planTime: Date;
   /**
    * The current time, which is set only during apply. During planning, impure functions such as `timestamp` and `uuid`
@@ -27,7 +27,7 @@ export interface FunctionClock {
  */
 export const createFunctions = (
   directory: string,
-  clock: FunctionClock,
+  clock: TimeFunctionClock,
 ): ReadonlyMap<string, FunctionDefinition> =>
   createFunctionTable({
     baseDirectory: resolve(directory),

@@ -1,19 +1,19 @@
 /** @module Resolves references to local values. */
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
-import { evaluateInModule, type ValueResolver } from "./named-values.ts";
+import { evaluateInModule, type NamedValueResolver } from "./named-values.ts";
 import { undeclaredReferenceError } from "./reference-errors.ts";
 import { cachedReferences, qualifiedValueName } from "./reference-index.ts";
 
 /** Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`. */
 export function resolveLocal(
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   name: string,
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   const { locals } = module.configuration;
   if (!locals.has(name)) return undeclaredReferenceError("local value", name, locals.keys());
   if (!isLocalCached(resolver, name, module))
@@ -23,7 +23,7 @@ export function resolveLocal(
 }
 
 const evaluateLocal = (
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   name: string,
   module: ModuleInstance,
   accesses?: ResourceAccess[],
@@ -32,7 +32,7 @@ const evaluateLocal = (
     evaluateInModule(resolver, module.configuration.locals.get(name)!.expression, module, {}, own),
   );
 
-const isLocalCached = (resolver: ValueResolver, name: string, module: ModuleInstance): boolean =>
+const isLocalCached = (resolver: NamedValueResolver, name: string, module: ModuleInstance): boolean =>
   resolver.isFound(qualifiedValueName(module, "local", name));
 
 /**
@@ -40,7 +40,7 @@ const isLocalCached = (resolver: ValueResolver, name: string, module: ModuleInst
  * keeps a long chain of local values from overflowing the stack.
  */
 function uncachedDependencies(
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   name: string,
   module: ModuleInstance,
 ): readonly string[] {

@@ -16,7 +16,7 @@ import type { CachedValue, EvaluationContext } from "./evaluation-context.ts";
 import type { InstanceBindings } from "./instance-bindings.ts";
 
 /** Evaluates locals, module variables and module outputs, and caches them for one phase (plan or apply). */
-export interface ValueResolver {
+export interface NamedValueResolver {
   readonly evalContext: EvaluationContext;
   scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
@@ -38,9 +38,9 @@ export interface ValueResolver {
 
 /** Creates a value resolver with an empty cache for the current phase. */
 export function createValueResolver(
-  { evalContext, ...rest }: Pick<ValueResolver, "evalContext" | "scope" | "report">,
+  { evalContext, ...rest }: Pick<NamedValueResolver, "evalContext" | "scope" | "report">,
   resources: ResourceValues,
-): ValueResolver {
+): NamedValueResolver {
   const sumVersions = (accesses: readonly ResourceAccess[]): number =>
     accesses.reduce((sum, { resource }) => sum + resources.version(resource), 0);
   const phaseCache = new Map<string, CachedValue>();
@@ -70,7 +70,7 @@ export function createValueResolver(
 
 /** Evaluates an expression in the scope of a module and reports its diagnostics. */
 export function evaluateInModule(
-  { scope, report }: ValueResolver,
+  { scope, report }: NamedValueResolver,
   expression: Expression,
   module: ModuleInstance,
   self: InstanceBindings,

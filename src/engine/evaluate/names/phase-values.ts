@@ -7,11 +7,11 @@ import { type PackedValue, unpack } from "../../../values/packed-value.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { type Expansion, getHostKey, listInstanceKeys } from "../resources/expansion.ts";
+import { getHostKey, type InstanceExpansion, listInstanceKeys } from "../resources/expansion.ts";
 import type { ResourceValues } from "../resources/resource-values.ts";
 
-interface ResourceEntry {
-  readonly expansion: Expansion;
+interface ResourceValueEntry {
+  readonly expansion: InstanceExpansion;
   readonly keys: ReadonlySet<InstanceKey>;
   /** The unknown placeholder for instances that have no value yet. */
   readonly pending: Value;
@@ -23,11 +23,11 @@ interface ResourceEntry {
 }
 
 /** The values of all resource instances in the plan or apply phase. */
-export class PhaseValues implements ResourceValues {
-  readonly #resources = new Map<string, ResourceEntry>();
+export class ResourceValueStore implements ResourceValues {
+  readonly #resources = new Map<string, ResourceValueEntry>();
 
   /** Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value. */
-  declare(address: string, expansion: Expansion, objectType: Type): void {
+  declare(address: string, expansion: InstanceExpansion, objectType: Type): void {
     this.#resources.set(address, {
       expansion,
       keys: new Set(listInstanceKeys(expansion)),
@@ -80,14 +80,14 @@ export class PhaseValues implements ResourceValues {
   }
 }
 
-function getInstanceValue({ instances, pending }: ResourceEntry, key: InstanceKey): Value {
+function getInstanceValue({ instances, pending }: ResourceValueEntry, key: InstanceKey): Value {
   const packed = instances.get(key) ?? pending;
   const value = unpack(packed);
   if (value !== packed) instances.set(key, value);
   return value;
 }
 
-function combineInstances(known: ResourceEntry): Value {
+function combineInstances(known: ResourceValueEntry): Value {
   const { expansion, keys } = known;
   const values = [...keys].map((key) => [key, getInstanceValue(known, key)] as const);
   if (expansion.kind === "single") return values[0]![1];
@@ -95,7 +95,7 @@ function combineInstances(known: ResourceEntry): Value {
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
 }
 
-function groupInstancesByHost(known: ResourceEntry): ReadonlyMap<string, Value> {
+function groupInstancesByHost(known: ResourceValueEntry): ReadonlyMap<string, Value> {
   const hosts = new Map<string, Map<string, Value>>();
   for (const { host, own, value } of listKeyedInstances(known)) {
     const onHost = hosts.get(host) ?? new Map<string, Value>();
@@ -105,7 +105,7 @@ function groupInstancesByHost(known: ResourceEntry): ReadonlyMap<string, Value> 
 }
 
 /** Returns the host, `for_each` key and value of each instance of a step that sets `for_each`. */
-const listKeyedInstances = (known: ResourceEntry) =>
+const listKeyedInstances = (known: ResourceValueEntry) =>
   [...known.keys].flatMap((key) => {
     const { host, own } = getHostKey(known.expansion, key) ?? {};
     return host === undefined || own === undefined

@@ -5,24 +5,24 @@
 
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { findReferences, type Reference } from "../../../lang/eval/references.ts";
+import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { sortTopologically } from "../../graph/order.ts";
 import { isDirectLookupRoot } from "../hosts/direct-lookups.ts";
 import {
-  type CalledModule,
   listCallers,
+  type ModuleCallInstances,
   type ModuleInstance,
   moduleInstances,
 } from "../modules/module-instance.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 import { hasKey } from "../resources/expansion.ts";
 import { instanceKeyFromStep } from "./traversal.ts";
 
 /** Looks up the resources that expressions, locals, variables and outputs depend on. */
-export interface ReferenceIndex {
+export interface ResourceDependencyLookup {
   /** Checks whether a local, variable or output has no direct or indirect dependency on a resource. */
   isFixed(name: string): boolean;
   /** Returns the addresses of the resources that the given expressions in a module depend on. */
@@ -46,7 +46,10 @@ export const qualifiedValueName = (
 ): string => inModule(module.address, `${kind}.${name}`);
 
 /** Builds the reference index for all module instances, and reports a dependency cycle between named values. */
-export function buildReferenceIndex(root: ModuleInstance, problems: Problems): ReferenceIndex {
+export function buildReferenceIndex(
+  root: ModuleInstance,
+  problems: DiagnosticCollector,
+): ResourceDependencyLookup {
   const direct = new Map<string, readonly string[]>();
   const own = new Map<string, readonly string[]>();
   const read = new Map<string, readonly string[]>();
@@ -108,7 +111,7 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
 }
 
 /** Maps the qualified name of each value to the addresses of the resources that it depends on. */
-type ResourcesByValue = ReadonlyMap<string, ReadonlySet<string>>;
+type DependenciesByValueName = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
  * Computes the transitive resource dependencies of each local, variable and output.
@@ -119,7 +122,7 @@ function propagateResources(
   own: ReadonlyMap<string, readonly string[]>,
   direct: ReadonlyMap<string, readonly string[]>,
   names: readonly string[],
-): ResourcesByValue {
+): DependenciesByValueName {
   const all = new Map<string, ReadonlySet<string>>();
   for (const name of names) {
     const found = new Set(own.get(name));
@@ -130,7 +133,7 @@ function propagateResources(
 }
 
 const createResourceFinder =
-  (all: ResourcesByValue): ReferenceIndex["resourcesOf"] =>
+  (all: DependenciesByValueName): ResourceDependencyLookup["resourcesOf"] =>
   (module, expressions) => {
     const found = new Set<string>();
     for (const expression of expressions) {
@@ -147,7 +150,7 @@ const createResourceFinder =
  */
 const validationNodeName = (variable: string): string => `conditions of ${variable}`;
 
-interface ValueDeclaration {
+interface NamedValueDeclaration {
   readonly name: string;
   readonly expressions: readonly Expression[];
   /** The module in whose scope the expressions are evaluated. */
@@ -156,7 +159,7 @@ interface ValueDeclaration {
   readonly range: SourceRange;
 }
 
-function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclaration> {
+function* listValueDeclarations(module: ModuleInstance): Iterable<NamedValueDeclaration> {
   const { configuration, caller } = module;
   for (const { name, expression, range } of configuration.locals.values())
     yield {
@@ -200,10 +203,10 @@ const allResources = (module: ModuleInstance): readonly string[] =>
   );
 
 /** Caches references per expression, because all instances of a module share the same expressions. */
-const referenceCache = new WeakMap<Expression, readonly Reference[]>();
+const referenceCache = new WeakMap<Expression, readonly ExpressionReference[]>();
 
 /** Returns the references in an expression, using a cache. */
-export function cachedReferences(expression: Expression): readonly Reference[] {
+export function cachedReferences(expression: Expression): readonly ExpressionReference[] {
   const found = referenceCache.get(expression) ?? findReferences(expression);
   referenceCache.set(expression, found);
   return found;
@@ -234,7 +237,7 @@ function classifyReferences(expression: Expression, module: ModuleInstance) {
  * name, the reference covers all instances or outputs.
  */
 function referencedOutputs(
-  called: CalledModule | undefined,
+  called: ModuleCallInstances | undefined,
   steps: readonly (PathStep | undefined)[],
 ): readonly string[] {
   if (called === undefined) return [];
@@ -256,7 +259,7 @@ function referencedOutputs(
 function reportCycle(
   cycle: readonly string[],
   ranges: ReadonlyMap<string, SourceRange>,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   const range = ranges.get(cycle[0]!)!;
   const isLocal = cycle.every((name) => name.startsWith("local."));

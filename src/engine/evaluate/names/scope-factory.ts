@@ -2,7 +2,7 @@
  * @module Creates the scopes in which expressions are evaluated. A scope resolves variables, local values, module
  * outputs, paths, `each`, `count`, and the resources that are known in the current phase.
  */
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/direct-lookups.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -45,7 +45,7 @@ export interface ScopeFactory {
 export function createScopeFactory(
   evalContext: EvaluationContext,
   resources: ResourceValues,
-  report: Report,
+  report: DiagnosticCallback,
 ): ScopeFactory {
   function scope(
     self: InstanceBindings,

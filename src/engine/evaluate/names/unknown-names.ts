@@ -8,7 +8,7 @@ import {
   mayBeSkippedDeclaration,
   type SkippedDeclarations,
 } from "../../../compiler/index.ts";
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";
 import { invalidExpressionRoot } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
@@ -21,7 +21,7 @@ import { unknownValue } from "../../../values/value.ts";
  */
 export function createUnknownNameResolver(
   configuration: Configuration,
-): (root: string, steps: readonly PathStep[]) => Resolution | undefined {
+): (root: string, steps: readonly PathStep[]) => ReferenceResolution | undefined {
   const { unsupportedBlocks, skipped } = configuration;
   const isMissing = skipped === undefined ? () => false : createLostNameCheck(configuration, skipped);
   const addresses = new Set(unsupportedBlocks.flatMap(({ block }) => blockAddress(block) ?? []));

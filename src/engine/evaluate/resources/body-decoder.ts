@@ -3,13 +3,13 @@
  * evaluation are reported once instead of once per instance.
  */
 
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
@@ -23,32 +23,32 @@ import {
 import { nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { ephemeralValueError } from "../variables/ephemeral.ts";
 import {
-  type BlockPart,
+  type AttributeEvaluator,
+  type BlockDecoderFactory,
   createBlockPart,
   createRepeatedReader,
-  type DecodeBody,
   isRepeated,
-  type ValueReader,
+  type StaticOrDynamicBlock,
 } from "./repeated-blocks.ts";
 
 /** Whether a decoded object is stored in the state or only used during the run. */
-export type ObjectUsage = "stored" | "used";
+export type ObjectPersistence = "stored" | "used";
 
 /** Evaluates one configuration body to an object, in any number of scopes. */
-export interface BodyDecoder {
+export interface BlockBodyDecoder {
   /** The structural errors in the body, which do not depend on the values of its expressions. */
   readonly problems: readonly Diagnostic[];
   /** All expressions that are evaluated when the body is decoded. */
   readonly expressions: readonly Expression[];
   /** The decoders of the non-repeatable nested blocks in the body, by block type. */
-  readonly blocks: ReadonlyMap<string, BodyDecoder>;
+  readonly blocks: ReadonlyMap<string, BlockBodyDecoder>;
   /**
    * Evaluates the body to an object. Unset attributes and absent blocks are null, and values that fail to evaluate are
    * unknown.
    *
    * @param report receives the evaluation diagnostics
    */
-  decode(scope: Scope, report: Report): Value;
+  decode(scope: Scope, report: DiagnosticCallback): Value;
 }
 
 /**
@@ -59,16 +59,17 @@ export interface BodyDecoder {
  * @param usage whether the object is stored in the state, in which case it must not contain ephemeral values
  */
 export function createBodyDecoder(
-  body: Body,
+  body: HclBody,
   schema: BlockSchema,
   owner: SourceRange,
-  usage: ObjectUsage = "stored",
-): BodyDecoder {
-  const createNestedDecoder = (...of: Parameters<DecodeBody>): BodyDecoder => createBodyDecoder(...of, usage);
+  usage: ObjectPersistence = "stored",
+): BlockBodyDecoder {
+  const createNestedDecoder = (...of: Parameters<BlockDecoderFactory>): BlockBodyDecoder =>
+    createBodyDecoder(...of, usage);
   const problems: Diagnostic[] = [];
   const written = new Map<string, Attribute>();
-  const blocks = new Map<string, BodyDecoder>();
-  const repeated = new Map<string, BlockPart[]>();
+  const blocks = new Map<string, BlockBodyDecoder>();
+  const repeated = new Map<string, StaticOrDynamicBlock[]>();
   for (const item of body.items) {
     if (item.kind === "attribute") {
       if (Object.hasOwn(schema.attributes, item.name)) written.set(item.name, item);
@@ -121,9 +122,9 @@ const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
   Object.values(attributes).some(({ type }) => type.kind === "dynamic") ||
   Object.values(blocks).some(hasDynamicType);
 
-interface AttributeContext {
+interface AttributeDecodeContext {
   readonly owner: SourceRange;
-  readonly usage: ObjectUsage;
+  readonly usage: ObjectPersistence;
   /** Receives the structural errors, which do not depend on the attribute's value. */
   readonly problems: Diagnostic[];
 }
@@ -132,8 +133,8 @@ function createAttributeReader(
   name: string,
   schema: AttributeSchema,
   attribute: Attribute | undefined,
-  { owner, usage, problems }: AttributeContext,
-): ValueReader {
+  { owner, usage, problems }: AttributeDecodeContext,
+): AttributeEvaluator {
   if (attribute === undefined) {
     if (schema.required) problems.push(missingAttribute(name, owner));
     const absent = nullValue(schema.type);
@@ -144,7 +145,7 @@ function createAttributeReader(
     return () => nullValue(schema.type);
   }
   const { expression } = attribute;
-  const read: ValueReader = (scope, report) => {
+  const read: AttributeEvaluator = (scope, report) => {
     const { value, diagnostics } = evaluate(expression, scope);
     for (const diagnostic of diagnostics) report(diagnostic);
     if (usage === "stored" && schema.writeOnly === undefined && containsMark(value, "ephemeral")) {
@@ -171,7 +172,7 @@ function convertAttribute(
   value: Value,
   schema: AttributeSchema,
   range: Expression,
-  report: Report,
+  report: DiagnosticCallback,
 ): Value {
   const converted = convert(value, schema.type);
   if (isConversionError(converted)) {
@@ -221,7 +222,7 @@ function isConstant(expression: Expression): boolean {
 
 const emptyScope = createScope({});
 
-function cacheReader(read: ValueReader): ValueReader {
+function cacheReader(read: AttributeEvaluator): AttributeEvaluator {
   let found: Value | undefined;
   let problems: readonly Diagnostic[] = [];
   return (_scope, report) => {

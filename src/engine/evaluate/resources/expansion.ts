@@ -5,7 +5,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
-import type { HostKey, InstanceKey } from "../../../values/address.ts";
+import type { InstanceKey, StepInstanceKeyParts } from "../../../values/address.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { at } from "../../../values/path.ts";
@@ -25,7 +25,7 @@ import type { InstanceBindings } from "../names/instance-bindings.ts";
 import { ephemeralValueError } from "../variables/ephemeral.ts";
 
 /** The set of instances that results from a block's `count` or `for_each`. */
-export type Expansion =
+export type InstanceExpansion =
   | { readonly kind: "single" }
   | { readonly kind: "count"; readonly count: number }
   | {
@@ -39,9 +39,9 @@ export type Expansion =
       readonly of?: "hosts" | "pairs";
     };
 
-export interface ExpansionResult {
+export interface InstanceExpansionResult {
   /** The instances, or undefined if they could not be determined. */
-  readonly expansion: Expansion | undefined;
+  readonly expansion: InstanceExpansion | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -52,7 +52,7 @@ const maxInstances = 1_000_000;
 export function expandResource(
   { forEach, count, origin }: Pick<Resource, "forEach" | "count" | "origin">,
   scope: Scope,
-): ExpansionResult {
+): InstanceExpansionResult {
   const { expansion, diagnostics } = expand(forEach, count, scope);
   return origin === undefined || expansion?.kind !== "each"
     ? { expansion, diagnostics }
@@ -63,7 +63,7 @@ export function expandResource(
  * Returns the host name and the user's `for_each` key for an instance of a step or handler. Returns undefined for other
  * resources.
  */
-export function getHostKey(expansion: Expansion, key: InstanceKey): HostKey | undefined {
+export function getHostKey(expansion: InstanceExpansion, key: InstanceKey): StepInstanceKeyParts | undefined {
   if (expansion.kind !== "each" || expansion.of === undefined || typeof key !== "string") return undefined;
   if (expansion.of === "hosts") return { host: key, own: undefined };
   const pair = expansion.entries.get(key) ?? nullValue(dynamicType);
@@ -86,7 +86,7 @@ export function expand(
   forEach: Expression | undefined,
   count: Expression | undefined,
   scope: Scope,
-): ExpansionResult {
+): InstanceExpansionResult {
   if (forEach !== undefined && count !== undefined) {
     return expansionError(
       count,
@@ -101,20 +101,20 @@ export function expand(
 }
 
 /** Returns the instance keys in order. */
-export function listInstanceKeys(expansion: Expansion): readonly InstanceKey[] {
+export function listInstanceKeys(expansion: InstanceExpansion): readonly InstanceKey[] {
   if (expansion.kind === "single") return [undefined];
   if (expansion.kind === "each") return [...expansion.entries.keys()];
   return Array.from({ length: expansion.count }, (_, index) => index);
 }
 
-export function hasKey(expansion: Expansion, key: InstanceKey): boolean {
+export function hasKey(expansion: InstanceExpansion, key: InstanceKey): boolean {
   if (expansion.kind === "single") return key === undefined;
   if (expansion.kind === "count") return typeof key === "number" && key < expansion.count;
   return typeof key === "string" && expansion.entries.has(key);
 }
 
 /** Returns the values of `each` and `count` for one instance. */
-export function getInstanceBindings(expansion: Expansion, key: InstanceKey): InstanceBindings {
+export function getInstanceBindings(expansion: InstanceExpansion, key: InstanceKey): InstanceBindings {
   if (expansion.kind === "single") return {};
   if (expansion.kind === "count") return { count: numberValue(key as number) };
   return { each: { key: stringValue(key as string), value: expansion.entries.get(key as string)! } };
@@ -123,8 +123,8 @@ export function getInstanceBindings(expansion: Expansion, key: InstanceKey): Ins
 function evaluateAndExpand(
   expression: Expression,
   scope: Scope,
-  then: (value: Value, range: Expression) => ExpansionResult,
-): ExpansionResult {
+  then: (value: Value, range: Expression) => InstanceExpansionResult,
+): InstanceExpansionResult {
   const { value, diagnostics } = evaluate(expression, scope);
   if (diagnostics.some(({ severity }) => severity === "error")) return { expansion: undefined, diagnostics };
   const expanded = then(value, expression);
@@ -132,7 +132,7 @@ function evaluateAndExpand(
 }
 
 /** Rejects an ephemeral `count` or `for_each`, because instance keys are stored in the state as part of addresses. */
-const ephemeralKeysError = (name: "count" | "for_each", range: Expression): ExpansionResult => ({
+const ephemeralKeysError = (name: "count" | "for_each", range: Expression): InstanceExpansionResult => ({
   expansion: undefined,
   diagnostics: [
     ephemeralValueError(
@@ -142,7 +142,7 @@ const ephemeralKeysError = (name: "count" | "for_each", range: Expression): Expa
   ],
 });
 
-function expandCount(value: Value, range: Expression): ExpansionResult {
+function expandCount(value: Value, range: Expression): InstanceExpansionResult {
   if (isMarked(value, "ephemeral")) return ephemeralKeysError("count", range);
   if (isMarked(value, "sensitive")) {
     return expansionError(
@@ -185,7 +185,7 @@ function expandCount(value: Value, range: Expression): ExpansionResult {
 const notKnownYetDetail =
   "The value depends on attributes that are known only after apply, but the set of instances must be known during planning. Apply the resources that it depends on first.";
 
-function expandEach(value: Value, range: Expression): ExpansionResult {
+function expandEach(value: Value, range: Expression): InstanceExpansionResult {
   const { data, type } = value;
   if (isMarked(value, "ephemeral")) return ephemeralKeysError("for_each", range);
   if (isMarked(value, "sensitive")) {
@@ -224,7 +224,7 @@ function expandEach(value: Value, range: Expression): ExpansionResult {
   );
 }
 
-function expandSet(elements: readonly Value[], range: Expression): ExpansionResult {
+function expandSet(elements: readonly Value[], range: Expression): InstanceExpansionResult {
   const entries = new Map<string, Value>();
   for (const element of elements) {
     if (isUnknown(element))
@@ -266,7 +266,7 @@ const expansionError = (
   code: string,
   summary: string,
   detail: string,
-): ExpansionResult => ({
+): InstanceExpansionResult => ({
   expansion: undefined,
   diagnostics: [
     errorDiagnostic(code, summary, detail, {

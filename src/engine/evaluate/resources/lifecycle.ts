@@ -3,11 +3,11 @@
  * Source: https://opentofu.org/docs/language/meta-arguments/lifecycle/
  */
 
-import type { Condition } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { CustomCondition } from "../../../compiler/index.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { literalPath } from "../names/traversal.ts";
@@ -24,9 +24,9 @@ export interface Lifecycle {
   /** The references that force a replacement of each instance when they change. */
   readonly replaceTriggeredBy: readonly ReplaceTrigger[];
   /** The conditions that must be true before an instance is planned or applied. */
-  readonly preconditions: readonly Condition[];
+  readonly preconditions: readonly CustomCondition[];
   /** The conditions that must be true for the resulting object, which they refer to as `self`. */
-  readonly postconditions: readonly Condition[];
+  readonly postconditions: readonly CustomCondition[];
 }
 
 const defaultLifecycle: Lifecycle = {
@@ -45,10 +45,10 @@ const defaultLifecycle: Lifecycle = {
  * @param addresses the addresses of all resources in the module
  */
 export function readLifecycle(
-  body: Body | undefined,
+  body: HclBody | undefined,
   schema: BlockSchema,
   addresses: ReadonlySet<string>,
-  report: Report,
+  report: DiagnosticCallback,
 ): Lifecycle {
   if (body === undefined) return defaultLifecycle;
   let lifecycle = defaultLifecycle;
@@ -63,7 +63,7 @@ export function readLifecycle(
  * Adds a `precondition` or `postcondition` block to the lifecycle. An incomplete block is skipped because the compiler
  * has already reported it.
  */
-function withCondition(lifecycle: Lifecycle, block: Block, report: Report): Lifecycle {
+function withCondition(lifecycle: Lifecycle, block: Block, report: DiagnosticCallback): Lifecycle {
   const [condition, message] = ["condition", "error_message"].map(
     (name) =>
       block.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
@@ -83,7 +83,7 @@ function readArgument(
   item: Attribute,
   schema: BlockSchema,
   addresses: ReadonlySet<string>,
-  report: Report,
+  report: DiagnosticCallback,
 ): Partial<Lifecycle> {
   switch (item.name) {
     case "prevent_destroy":
@@ -100,7 +100,7 @@ function readArgument(
   }
 }
 
-function readFlag({ name, expression }: Attribute, report: Report): boolean {
+function readFlag({ name, expression }: Attribute, report: DiagnosticCallback): boolean {
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
   report(
     errorDiagnostic(
@@ -118,7 +118,7 @@ function readFlag({ name, expression }: Attribute, report: Report): boolean {
 function readIgnoreChanges(
   { expression }: Attribute,
   schema: BlockSchema,
-  report: Report,
+  report: DiagnosticCallback,
 ): Lifecycle["ignoreChanges"] {
   if (expression.kind === "variable" && expression.name === "all") return "all";
   if (expression.kind !== "tuple") {

@@ -10,7 +10,7 @@ import { markedStrings, registerSensitiveSettings } from "../../../values/secret
 import { nullValue } from "../../../values/value.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 import { withoutSecrets } from "../without-secrets.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
 import { unknownResources } from "./resource-values.ts";
@@ -27,7 +27,7 @@ export function configureProvider(
   { providers }: Configuration,
   evalContext: EvaluationContext,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   const [block, ...others] = providers;
   for (const other of others) problems.report(multipleProvidersError(other));
@@ -59,7 +59,7 @@ function evaluateProviderBlock(
   block: Block,
   evalContext: EvaluationContext,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ReturnType<typeof unmarkDeep> {
   const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
   const decoder = createBodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");

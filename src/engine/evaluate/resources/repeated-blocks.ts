@@ -5,38 +5,42 @@
  */
 
 import { getEffectiveBlockType, readDynamicBlock } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { listCollectionItems } from "../../../lang/eval/for-expression.ts";
 import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Block, Body, Expression, For } from "../../../lang/hcl/tree.ts";
+import type { Block, Expression, ForExpression, HclBody } from "../../../lang/hcl/tree.ts";
 import { withMarks } from "../../../values/marks.ts";
 import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
-import { type Mark, objectValue, unknownValue, type Value } from "../../../values/value.ts";
+import { objectValue, unknownValue, type Value, type ValueMark } from "../../../values/value.ts";
 
 /** Evaluates one attribute or nested block of an object in the given scope. */
-export type ValueReader = (scope: Scope, report: Report) => Value;
+export type AttributeEvaluator = (scope: Scope, report: DiagnosticCallback) => Value;
 
 /** The decoder for the body of one block. */
-interface Decoder {
+interface NestedBlockDecoder {
   readonly problems: readonly Diagnostic[];
   readonly expressions: readonly Expression[];
-  readonly decode: ValueReader;
+  readonly decode: AttributeEvaluator;
 }
 
-export type DecodeBody = (body: Body, schema: BlockSchema, owner: SourceRange) => Decoder;
+export type BlockDecoderFactory = (
+  body: HclBody,
+  schema: BlockSchema,
+  owner: SourceRange,
+) => NestedBlockDecoder;
 
 /** A literal block or a `dynamic` block that contributes elements to a list of repeated blocks. */
-export interface BlockPart extends Pick<Decoder, "problems" | "expressions"> {
+export interface StaticOrDynamicBlock extends Pick<NestedBlockDecoder, "problems" | "expressions"> {
   /** The block type. For a `dynamic` block, this is the type that it generates. */
   readonly type: string;
   /** Returns the objects to add to the list. `values` is undefined while their number is unknown. */
   elements(
     scope: Scope,
-    report: Report,
-  ): { readonly values: readonly Value[] | undefined; readonly marks: Iterable<Mark> };
+    report: DiagnosticCallback,
+  ): { readonly values: readonly Value[] | undefined; readonly marks: Iterable<ValueMark> };
 }
 
 /** Checks whether a block, or the block that a `dynamic` block generates, is repeatable according to the schema. */
@@ -52,9 +56,9 @@ export const isRepeated = ({ blocks }: BlockSchema, item: Block): boolean => {
 export function createBlockPart(
   item: Block,
   schema: BlockSchema,
-  decodeBody: DecodeBody,
+  decodeBody: BlockDecoderFactory,
   problems: Diagnostic[],
-): BlockPart | undefined {
+): StaticOrDynamicBlock | undefined {
   if (item.type === "dynamic") return createDynamicPart(item, schema, decodeBody, problems);
   const decoder = decodeBody(item.body, schema.blocks[item.type]!, item.header);
   const { problems: own, expressions } = decoder;
@@ -67,7 +71,10 @@ export function createBlockPart(
 }
 
 /** Creates a reader that combines all blocks of one type into a list. */
-export function createRepeatedReader(block: BlockSchema, parts: readonly BlockPart[]): ValueReader {
+export function createRepeatedReader(
+  block: BlockSchema,
+  parts: readonly StaticOrDynamicBlock[],
+): AttributeEvaluator {
   const type = blockType(block);
   return (scope, report) => {
     const read = parts.map((part) => part.elements(scope, report));
@@ -81,9 +88,9 @@ export function createRepeatedReader(block: BlockSchema, parts: readonly BlockPa
 function createDynamicPart(
   item: Block,
   schema: BlockSchema,
-  decodeBody: DecodeBody,
+  decodeBody: BlockDecoderFactory,
   problems: Diagnostic[],
-): BlockPart | undefined {
+): StaticOrDynamicBlock | undefined {
   const read = readDynamicBlock(item, (problem) => problems.push(problem));
   if (read === undefined) return undefined;
   const { type, forEach, iterator, content } = read;
@@ -114,7 +121,11 @@ function createDynamicPart(
  * Converts a `dynamic` block to a `for` expression for dependency analysis, so that its iterator is treated as a local
  * variable instead of a reference.
  */
-const toForExpression = (collection: Expression, name: string, contents: readonly Expression[]): For => {
+const toForExpression = (
+  collection: Expression,
+  name: string,
+  contents: readonly Expression[],
+): ForExpression => {
   const { file, start, end } = collection;
   return {
     kind: "for",
@@ -131,7 +142,7 @@ const toForExpression = (collection: Expression, name: string, contents: readonl
   };
 };
 
-function iterateCollection(collection: Value, range: Expression, report: Report) {
+function iterateCollection(collection: Value, range: Expression, report: DiagnosticCallback) {
   const iterable = ["list", "set", "tuple", "map", "object", "dynamic"].includes(collection.type.kind);
   if (collection.data !== null && iterable) return listCollectionItems(collection);
   report(

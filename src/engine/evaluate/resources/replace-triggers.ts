@@ -3,7 +3,7 @@
  * replacement.
  */
 
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
@@ -28,7 +28,7 @@ export interface ReplaceTrigger {
 export function readTriggers(
   expression: Expression,
   addresses: ReadonlySet<string>,
-  report: Report,
+  report: DiagnosticCallback,
 ): readonly ReplaceTrigger[] {
   if (expression.kind !== "tuple") {
     report(

@@ -1,5 +1,5 @@
 /** @module Resolves references to resources and data sources. */
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -14,7 +14,7 @@ export function resolveResource(
   steps: readonly PathStep[],
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   if (!module.resources.has(local)) return undeclaredReferenceError("resource", local, module.resources);
   const address = inModule(module.address, local);
   const shape = resources.shape(address);
@@ -36,7 +36,7 @@ export function resolveData(
   [, ...steps]: readonly PathStep[],
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   const [name] = steps;
   if (name === undefined || !("attribute" in name))
     return {

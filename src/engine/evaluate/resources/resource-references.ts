@@ -1,10 +1,10 @@
 /** @module Finds the resources that a resource refers to, and classifies the references by purpose. */
 import { collectBodyExpressions, type Resource } from "../../../compiler/index.ts";
-import type { Body } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { ReferenceIndex } from "../names/reference-index.ts";
-import type { BodyDecoder } from "./body-decoder.ts";
+import type { ResourceDependencyLookup } from "../names/reference-index.ts";
+import type { BlockBodyDecoder } from "./body-decoder.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 
 /** The addresses of the resources that one resource refers to, grouped by purpose. */
@@ -19,9 +19,9 @@ export interface ResourceReferences {
 
 export function findResourceReferences(
   { forEach, count, body, origin }: Resource,
-  { decoder, lifecycle }: { readonly decoder: BodyDecoder; readonly lifecycle: Lifecycle },
+  { decoder, lifecycle }: { readonly decoder: BlockBodyDecoder; readonly lifecycle: Lifecycle },
   module: ModuleInstance,
-  index: ReferenceIndex,
+  index: ResourceDependencyLookup,
 ): ResourceReferences {
   const { preconditions, postconditions, replaceTriggeredBy } = lifecycle;
   const meta = [forEach, count].filter((expression) => expression !== undefined);
@@ -32,7 +32,7 @@ export function findResourceReferences(
   const references = withTriggers(index.resourcesOf(module, expressions));
   if (origin?.role !== "handler")
     return { references, uses: withTriggers(index.valuesOf(module, expressions)), notifiers: [] };
-  const part = (which: HandlerPart) =>
+  const part = (which: HandlerBodySection) =>
     collectBodyExpressions({
       ...body,
       items: body.items.filter((item) => classifyHandlerItem(item) === which),
@@ -51,7 +51,7 @@ export function findResourceReferences(
  * The parts of a handler's body. The compiler generates `triggers` and `when` from `notify` (rule C7), and the user writes
  * the rest.
  */
-type HandlerPart = "triggers" | "when" | "written";
+type HandlerBodySection = "triggers" | "when" | "written";
 
-const classifyHandlerItem = (item: Body["items"][number]): HandlerPart =>
+const classifyHandlerItem = (item: HclBody["items"][number]): HandlerBodySection =>
   item.kind === "attribute" && (item.name === "triggers" || item.name === "when") ? item.name : "written";

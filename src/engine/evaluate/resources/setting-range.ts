@@ -1,6 +1,6 @@
 /** @module Maps an attribute path to a source range in the configuration. */
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Block, Body, Expression } from "../../../lang/hcl/tree.ts";
+import type { Block, Expression, HclBody } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { findSubexpression } from "../variables/input-value.ts";
 
@@ -8,7 +8,7 @@ import { findSubexpression } from "../variables/input-value.ts";
  * Returns the source range of the value at a path, or of the closest enclosing expression or block. Returns undefined
  * if the top-level setting is not in the body.
  */
-export function settingRange(body: Body, path: Path | undefined): SourceRange | undefined {
+export function settingRange(body: HclBody, path: Path | undefined): SourceRange | undefined {
   const [step, ...rest] = path ?? [];
   if (step === undefined || !("attribute" in step)) return undefined;
   const name = step.attribute;
@@ -27,7 +27,7 @@ export function settingRange(body: Body, path: Path | undefined): SourceRange | 
  * repeated blocks.
  */
 function findBlock(
-  body: Body,
+  body: HclBody,
   type: string,
   path: Path,
 ): { readonly block: Block | undefined; readonly inside: Path } {
@@ -39,7 +39,7 @@ function findBlock(
 }
 
 /** Returns the `for_each` expression of the `dynamic` block that generates the given block type. */
-function findDynamicCollection(body: Body, type: string): Expression | undefined {
+function findDynamicCollection(body: HclBody, type: string): Expression | undefined {
   const block = body.items.find(
     (item): item is Block =>
       item.kind === "block" && item.type === "dynamic" && item.labels[0]?.value === type,

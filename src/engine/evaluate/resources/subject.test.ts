@@ -3,7 +3,7 @@ import { createScope } from "../../../lang/eval/scope.ts";
 import { parseTestExpression } from "../../../lang/eval/testing.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, numberValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
-import { type Expansion, expandResource, getHostKey } from "./expansion.ts";
+import { expandResource, getHostKey, type InstanceExpansion } from "./expansion.ts";
 import { getInstanceSubject } from "./subject.ts";
 
 const { file, start, end } = parseTestExpression("null");
@@ -25,7 +25,7 @@ const resource = (ownKeys: boolean) => ({
 const pair = (host: Value, key: Value): Value =>
   objectValue({ host: objectValue({ name: host }), key, value: nullValue(dynamicType) });
 
-function expandEntries(ownKeys: boolean, entries: Readonly<Record<string, Value>>): Expansion {
+function expandEntries(ownKeys: boolean, entries: Readonly<Record<string, Value>>): InstanceExpansion {
   const scope = createScope({ hosts: objectValue(entries) });
   return expandResource(resource(ownKeys), scope).expansion!;
 }

@@ -4,16 +4,16 @@ import type { Resource } from "../../../compiler/index.ts";
 import { type InstanceKey, inModule, instanceAddress, withKey } from "../../../values/address.ts";
 import type { EventSubject } from "../../event.ts";
 import {
-  type MemberName,
   originFromAddress,
   parseHostKey,
   qualifyByModuleAddress,
+  type StepOrHandlerName,
 } from "../../step-address.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import { type Expansion, getHostKey } from "./expansion.ts";
+import { getHostKey, type InstanceExpansion } from "./expansion.ts";
 
 /** Identifies a resource instance by its address, circuit, step or handler name, and host. */
-export interface InstanceSubject extends EventSubject {
+export interface InstanceIdentity extends EventSubject {
   readonly role: "step" | "handler" | undefined;
   /** The instance's key in the step's own `for_each`. It is absent if the step has no `for_each`. */
   readonly ownKey?: string;
@@ -30,8 +30,8 @@ export function getInstanceSubject(
   resource: Resource | undefined,
   address: string,
   key: InstanceKey,
-  expansion?: Expansion,
-): InstanceSubject {
+  expansion?: InstanceExpansion,
+): InstanceIdentity {
   const origin = resource === undefined ? originFromAddress(address) : configuredOrigin(resource);
   const { host, own } = (origin && ((expansion && getHostKey(expansion, key)) ?? parseHostKey(key))) ?? {};
   return {
@@ -45,13 +45,13 @@ export function getInstanceSubject(
 }
 
 /** A module instance, or only its address if it comes from a state or from another engine's plan. */
-type ModuleOrAddress = ModuleInstance | string;
+type ModuleInstanceOrAddress = ModuleInstance | string;
 
-const moduleAddress = (module: ModuleOrAddress): string =>
+const moduleAddress = (module: ModuleInstanceOrAddress): string =>
   typeof module === "string" ? module : module.address;
 
 /** Returns a copy of the resource with the module path added to its address, circuit name and step name. */
-export function qualifyResource(resource: Resource, module: ModuleOrAddress): Resource {
+export function qualifyResource(resource: Resource, module: ModuleInstanceOrAddress): Resource {
   if (moduleAddress(module) === "") return resource;
   const { address, origin } = resource;
   return {
@@ -65,7 +65,7 @@ export function qualifyResource(resource: Resource, module: ModuleOrAddress): Re
  * Returns the full name of a step or handler. Inside a module, the name is prefixed with the module calls, as in
  * `nginx/site` or `site["blog"]/root`, and the circuit is the outermost caller.
  */
-function qualifyMember(name: MemberName, module: ModuleOrAddress): MemberName {
+function qualifyMember(name: StepOrHandlerName, module: ModuleInstanceOrAddress): StepOrHandlerName {
   if (typeof module === "string") return qualifyByModuleAddress(name, module);
   const { caller } = module;
   const call = caller?.call.member;
@@ -83,7 +83,7 @@ export const circuitNames = (circuit: string): readonly [string, string] => [
   circuit.slice(circuit.lastIndexOf(".") + 1),
 ];
 
-type Origin = Pick<InstanceSubject, "circuit" | "member" | "role">;
+type StepOrHandlerIdentity = Pick<InstanceIdentity, "circuit" | "member" | "role">;
 
-const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
+const configuredOrigin = ({ origin }: Resource): StepOrHandlerIdentity | undefined =>
   origin && { circuit: origin.circuit, member: origin.member, role: origin.role };

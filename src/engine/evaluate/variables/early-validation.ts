@@ -3,7 +3,7 @@ import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { formatInputLocation, type VariableInput } from "./input-value.ts";
 import { checkVariable } from "./variables.ts";
@@ -16,7 +16,7 @@ import { checkVariable } from "./variables.ts";
 export function checkRootVariables(
   evalContext: EvaluationContext,
   inputs: readonly VariableInput[],
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   const locations = new Map(inputs.map((input) => [input.name, formatInputLocation(input)]));
   const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
@@ -32,7 +32,7 @@ export function checkRootVariables(
 export function checkFixedInputs(
   modules: readonly ModuleInstance[],
   evalContext: EvaluationContext,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): void {
   const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
   for (const module of modules) {

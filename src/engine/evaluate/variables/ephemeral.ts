@@ -2,7 +2,7 @@
  * @module Rejects ephemeral values that would be stored or would determine instance keys. OpenTofu and Terraform reject
  * them in the same places.
  */
-import type { Configuration, Output } from "../../../compiler/index.ts";
+import type { Configuration, OutputBlock } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Value } from "../../../values/value.ts";
@@ -14,13 +14,13 @@ export const ephemeralValueError = (detail: string, range: SourceRange): Diagnos
 export const storableVariables = ({
   evalContext,
   configuration,
-}: VariableSource): ReadonlyMap<string, Value> =>
+}: DeclaredVariableValues): ReadonlyMap<string, Value> =>
   new Map(
     [...evalContext.variables].filter(([name]) => configuration.variables.get(name)?.ephemeral !== true),
   );
 
 /** The variable declarations and values that are needed to filter out ephemeral variables. */
-interface VariableSource {
+interface DeclaredVariableValues {
   readonly configuration: Pick<Configuration, "variables">;
   readonly evalContext: { readonly variables: ReadonlyMap<string, Value> };
 }
@@ -29,5 +29,5 @@ interface VariableSource {
  * Returns the error for an output that is derived from an ephemeral value. `remedy` is a sentence that explains how to
  * fix it.
  */
-export const ephemeralOutputError = ({ name, expression }: Output, remedy: string): Diagnostic =>
+export const ephemeralOutputError = ({ name, expression }: OutputBlock, remedy: string): Diagnostic =>
   ephemeralValueError(`Output "${name}" is derived from an ephemeral value. ${remedy}`, expression);

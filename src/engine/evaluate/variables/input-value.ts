@@ -3,7 +3,7 @@
  * to the place where the value was set.
  */
 
-import { literalKey, type Variable, visitExpression } from "../../../compiler/index.ts";
+import { literalKey, type VariableBlock, visitExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -14,10 +14,10 @@ import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
-import type { Problems } from "../problems.ts";
+import type { DiagnosticCollector } from "../problems.ts";
 
 /** An evaluated value for an input variable, with its origin. */
-export interface EvaluatedInput {
+export interface EvaluatedVariableInput {
   readonly value: Value;
   /** The origin of the value as shown in messages, such as `-var`, `module "web"` or `prod.tfvars line 3`. */
   readonly source: string;
@@ -35,10 +35,10 @@ export interface EvaluatedInput {
  */
 export function readInput(
   input: VariableInput,
-  variable: Variable,
+  variable: VariableBlock,
   type: Type,
-  problems: Problems,
-): EvaluatedInput | undefined {
+  problems: DiagnosticCollector,
+): EvaluatedVariableInput | undefined {
   const { text, form, source, name, range } = input;
   if (form === "broken") return undefined;
   const location = formatInputLocation(input);
@@ -90,10 +90,10 @@ function findDisallowedExpressions(expression: Expression): readonly Diagnostic[
 }
 
 /** Checks whether a variable's value and its source text must be hidden from messages. */
-const isHidden = ({ sensitive, ephemeral }: Variable): boolean => sensitive || ephemeral;
+const isHidden = ({ sensitive, ephemeral }: VariableBlock): boolean => sensitive || ephemeral;
 
 /** Returns a generic parse error for a secret variable, because the original diagnostic could reveal the value. */
-const invalidSecretError = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
+const invalidSecretError = ({ name, range, sensitive }: VariableBlock, location: string): Diagnostic =>
   errorDiagnostic(
     "invalid-variable-value",
     `Invalid value for variable "${name}"`,

@@ -2,19 +2,19 @@
  * @module Resolves references to input variables. The root module's values are supplied by the user, and a child
  * module's values come from its module call.
  */
-import { type Variable, whenVariable } from "../../../compiler/index.ts";
+import { type VariableBlock, whenVariable } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Resolution } from "../../../lang/eval/scope.ts";
+import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 import { addFailingHosts } from "../failing-hosts.ts";
 import { toDirectLookups } from "../hosts/direct-lookups.ts";
 import { evaluateMapEntry } from "../modules/map-entry.ts";
-import type { Caller, ModuleInstance } from "../modules/module-instance.ts";
-import { evaluateInModule, type ValueResolver } from "../names/named-values.ts";
+import type { ModuleInstance, ParentModuleCall } from "../modules/module-instance.ts";
+import { evaluateInModule, type NamedValueResolver } from "../names/named-values.ts";
 import { undeclaredReferenceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
-import { Problems } from "../problems.ts";
+import { DiagnosticCollector } from "../problems.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 import { findSubexpression } from "./input-value.ts";
 import { checkVariable, prepareModuleInput } from "./variables.ts";
@@ -25,12 +25,12 @@ import { checkVariable, prepareModuleInput } from "./variables.ts";
  * @param step the traversal step that follows the variable name, which may select a single map entry
  */
 export function resolveVariable(
-  resolver: ValueResolver,
+  resolver: NamedValueResolver,
   name: string,
   step: PathStep | undefined,
   module: ModuleInstance,
   accesses: ResourceAccess[] | undefined,
-): Resolution {
+): ReferenceResolution {
   const { variables } = module.configuration;
   const variable = variables.get(name);
   if (variable === undefined) return undeclaredReferenceError("variable", name, variables.keys());
@@ -54,9 +54,9 @@ export function resolveVariable(
  * rules or sensitivity require evaluating the whole map.
  */
 function evaluateVariableEntry(
-  { scope }: ValueResolver,
-  { name, type, validations, sensitive, ephemeral }: Variable,
-  { module, call, self }: Caller,
+  { scope }: NamedValueResolver,
+  { name, type, validations, sensitive, ephemeral }: VariableBlock,
+  { module, call, self }: ParentModuleCall,
   step: PathStep | undefined,
   accesses: ResourceAccess[] | undefined,
 ): Value | undefined {
@@ -89,8 +89,8 @@ const evaluateWithHostErrors: typeof evaluateInModule = (resolver, expression, m
  * @param keep caches the value before validation, because the validation rules refer to it
  */
 function evaluateModuleVariable(
-  resolver: ValueResolver,
-  variable: Variable,
+  resolver: NamedValueResolver,
+  variable: VariableBlock,
   module: ModuleInstance,
   accesses: ResourceAccess[],
   keep: (value: Value) => void,
@@ -100,7 +100,7 @@ function evaluateModuleVariable(
   const expression = call.inputs.get(variable.name);
   const valueOfInput = variable.name === whenVariable ? evaluateWithHostErrors : evaluateInModule;
   const argument = expression && valueOfInput(resolver, toDirectLookups(expression), from, self, accesses);
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const constraint = constraints.get(variable)!;
   const rangeOf = (path: Path) => findSubexpression(expression!, path);
   const input = argument && {

@@ -3,7 +3,7 @@
  * validation rules.
  */
 
-import type { Variable } from "../../../compiler/index.ts";
+import type { VariableBlock } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
@@ -17,21 +17,21 @@ import { formatPath } from "../../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
-import type { Problems } from "../problems.ts";
-import { anyTypeConstraint, type Constraint, readConstraint } from "./constraint.ts";
+import type { DiagnosticCollector } from "../problems.ts";
+import { anyTypeConstraint, readConstraint, type VariableTypeConstraint } from "./constraint.ts";
 import { ephemeralValueError } from "./ephemeral.ts";
 import {
-  type EvaluatedInput,
+  type EvaluatedVariableInput,
   findSubexpression,
   formatInputLocation,
   readInput,
   type VariableInput,
 } from "./input-value.ts";
 
-export interface VariableOptions {
+export interface VariableEvaluationOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   /** The type constraints, which must include one for every declared variable. */
-  readonly constraints: ReadonlyMap<Variable, Constraint>;
+  readonly constraints: ReadonlyMap<VariableBlock, VariableTypeConstraint>;
   /** Whether a variable without a value or default is an error or evaluates to an unknown value. */
   readonly unset: "error" | "unknown";
   /** Receives the raw value of each variable, before type conversion. */
@@ -39,8 +39,10 @@ export interface VariableOptions {
 }
 
 /** Returns the type constraint of a variable, including its attribute defaults. Reports an invalid type expression. */
-export const readVariableConstraint = ({ type }: Variable, problems: Problems): Constraint =>
-  type === undefined ? anyTypeConstraint : readConstraint(type, problems);
+export const readVariableConstraint = (
+  { type }: VariableBlock,
+  problems: DiagnosticCollector,
+): VariableTypeConstraint => (type === undefined ? anyTypeConstraint : readConstraint(type, problems));
 
 /**
  * Determines the values of the root module's variables. Validation rules run later, because they may refer to other
@@ -51,10 +53,10 @@ export const readVariableConstraint = ({ type }: Variable, problems: Problems): 
  *   marked.
  */
 export function loadVariables(
-  declared: ReadonlyMap<string, Variable>,
+  declared: ReadonlyMap<string, VariableBlock>,
   inputs: readonly VariableInput[],
-  options: VariableOptions,
-  problems: Problems,
+  options: VariableEvaluationOptions,
+  problems: DiagnosticCollector,
 ): ReadonlyMap<string, Value> {
   const given = new Map<string, VariableInput>();
   for (const input of inputs) {
@@ -76,10 +78,13 @@ export function loadVariables(
  * Invalid values are unknown, and sensitive and ephemeral values are marked.
  */
 export function prepareModuleInput(
-  variable: Variable,
-  input: EvaluatedInput | undefined,
-  { constraint, functions }: { readonly constraint: Constraint } & Pick<VariableOptions, "functions">,
-  problems: Problems,
+  variable: VariableBlock,
+  input: EvaluatedVariableInput | undefined,
+  {
+    constraint,
+    functions,
+  }: { readonly constraint: VariableTypeConstraint } & Pick<VariableEvaluationOptions, "functions">,
+  problems: DiagnosticCollector,
 ): Value {
   // The compiler has already reported an error if the module call omits a required variable.
   const value = valueOrDefault(variable, input, constraint, { functions, unset: "unknown" }, problems);
@@ -94,7 +99,7 @@ export function prepareModuleInput(
 }
 
 /** Marks a value as sensitive or ephemeral according to the variable's declaration. */
-const applyVariableMarks = (value: Value, { sensitive, ephemeral }: Variable): Value =>
+const applyVariableMarks = (value: Value, { sensitive, ephemeral }: VariableBlock): Value =>
   withMarks(value, [
     ...(sensitive ? (["sensitive"] as const) : []),
     ...(ephemeral ? (["ephemeral"] as const) : []),
@@ -104,7 +109,11 @@ const applyVariableMarks = (value: Value, { sensitive, ephemeral }: Variable): V
  * Reports a value for an undeclared variable. `TF_VAR_` values are ignored because they may be intended for other
  * configurations.
  */
-function reportUndeclared(input: VariableInput, names: Iterable<string>, problems: Problems): void {
+function reportUndeclared(
+  input: VariableInput,
+  names: Iterable<string>,
+  problems: DiagnosticCollector,
+): void {
   const { name, source, range } = input;
   if (source.startsWith("TF_VAR_")) return;
   const near = findClosestName(name, names);
@@ -120,11 +129,11 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
 }
 
 function variableValue(
-  variable: Variable,
+  variable: VariableBlock,
   input: VariableInput | undefined,
-  constraint: Constraint,
-  options: VariableOptions,
-  problems: Problems,
+  constraint: VariableTypeConstraint,
+  options: VariableEvaluationOptions,
+  problems: DiagnosticCollector,
 ): Value {
   const given = input === undefined ? undefined : readInput(input, variable, constraint.type, problems);
   if (input !== undefined && given === undefined) return unknownValue(constraint.type);
@@ -136,11 +145,11 @@ function variableValue(
  * error.
  */
 function valueOrDefault(
-  variable: Variable,
-  input: EvaluatedInput | undefined,
-  constraint: Constraint,
-  { functions, unset, rawVariables }: Omit<VariableOptions, "constraints">,
-  problems: Problems,
+  variable: VariableBlock,
+  input: EvaluatedVariableInput | undefined,
+  constraint: VariableTypeConstraint,
+  { functions, unset, rawVariables }: Omit<VariableEvaluationOptions, "constraints">,
+  problems: DiagnosticCollector,
 ): Value {
   const pending = unknownValue(constraint.type);
   if (input !== undefined) rawVariables?.set(variable.name, input.value);
@@ -174,7 +183,11 @@ function valueOrDefault(
   return fitted !== undefined && checkNullable(fitted, variable, problems) ? fitted : pending;
 }
 
-function checkNullable(value: Value, { name, nullable, range }: Variable, problems: Problems): boolean {
+function checkNullable(
+  value: Value,
+  { name, nullable, range }: VariableBlock,
+  problems: DiagnosticCollector,
+): boolean {
   if (nullable || !isNull(value)) return true;
   problems.report(
     errorDiagnostic(
@@ -190,10 +203,10 @@ function checkNullable(value: Value, { name, nullable, range }: Variable, proble
 }
 
 function convertInput(
-  { value, source, rangeOf }: EvaluatedInput,
-  { name, range, sensitive, ephemeral }: Variable,
-  constraint: Constraint,
-  problems: Problems,
+  { value, source, rangeOf }: EvaluatedVariableInput,
+  { name, range, sensitive, ephemeral }: VariableBlock,
+  constraint: VariableTypeConstraint,
+  problems: DiagnosticCollector,
 ): Value | undefined {
   const converted = convert(constraint.withDefaults(value), constraint.type);
   if (!isConversionError(converted)) return converted.value;
@@ -217,9 +230,9 @@ function convertInput(
  * @param location the origin of a value that was set outside the configuration, such as `-var`
  */
 export function checkVariable(
-  { name, validations }: Variable,
+  { name, validations }: VariableBlock,
   scope: Scope,
-  problems: Problems,
+  problems: DiagnosticCollector,
   location?: string,
 ): void {
   const problem = (range: Diagnostic["range"], detail: string): void => {

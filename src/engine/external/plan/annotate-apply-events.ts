@@ -9,7 +9,7 @@ import { nullValue } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { Event, EventSink } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { isConn3xType } from "./subjects.ts";
 
 /**
@@ -17,7 +17,7 @@ import { isConn3xType } from "./subjects.ts";
  *
  * @param plan the plan that is being applied
  */
-export function annotateApplyEvents(plan: Plan, log: ProviderLog, events: EventSink): EventSink {
+export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events: EventSink): EventSink {
   const removals = new Map(
     plan.changes.flatMap((change) =>
       change.decision.action === "delete" || change.decision.action === "replace"
@@ -51,7 +51,7 @@ export function annotateApplyEvents(plan: Plan, log: ProviderLog, events: EventS
 function resolveRunsField(
   event: Event,
   changes: ReadonlyMap<string, PlannedChange>,
-  log: ProviderLog,
+  log: ProviderSideChannel,
 ): boolean | undefined {
   if (event.kind !== "apply_start" && event.kind !== "apply_complete") return undefined;
   const change = changes.get(event.subject.address);
@@ -69,12 +69,12 @@ function resolveRunsField(
  * Returns the `kept` field of a delete event, which indicates whether the object stays on the host. The value is
  * "perhaps" if the provider recorded no decision, for example because the plan file came directly from `tofu plan`.
  */
-function resolveKeptField({ type, decision, before }: PlannedChange, log: ProviderLog) {
+function resolveKeptField({ type, decision, before }: PlannedChange, log: ProviderSideChannel) {
   if (decision.keeps !== undefined) return { kept: true } as const;
   const prior = unmarkDeep(before).value;
   const isKnown = !isConn3xType(type) || log.decision(type, prior, nullValue(prior.type)) !== undefined;
   return isKnown ? {} : ({ kept: "perhaps" } as const);
 }
 
-const wasKept = ({ type, decision, before }: PlannedChange, log: ProviderLog): boolean =>
+const wasKept = ({ type, decision, before }: PlannedChange, log: ProviderSideChannel): boolean =>
   decision.keeps !== undefined || log.wasKept(type, unmarkDeep(before).value);

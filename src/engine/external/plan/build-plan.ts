@@ -37,9 +37,9 @@ import {
 import { previousEndpoint } from "../../plan/stored/moved-host.ts";
 import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { explainChange, noChangeDecision, type PlannedAction } from "./decision.ts";
-import { type ConfiguredOrder, withDependencies } from "./dependencies.ts";
+import { type ResourcesInDependencyOrder, withDependencies } from "./dependencies.ts";
 import {
   readChecks,
   readDeferredReads,
@@ -48,14 +48,14 @@ import {
   readVariables,
 } from "./plan-fields.ts";
 import { isForgotten, readActions, toPlannedAction } from "./planned-action.ts";
-import { getResourceAddress, isConn3xType, type SubjectResolver } from "./subjects.ts";
+import { getResourceAddress, type InstanceIdentityResolver, isConn3xType } from "./subjects.ts";
 
 /** The configuration and provider data that are needed to interpret an engine's JSON plan. */
-export interface PlanSource {
+export interface PlanConversionInput {
   readonly configured: LoadedConfiguration;
   readonly schema: ProviderSchema;
-  readonly log: ProviderLog;
-  readonly subjects: SubjectResolver;
+  readonly log: ProviderSideChannel;
+  readonly subjects: InstanceIdentityResolver;
   readonly mode: Plan["mode"];
   /** The configuration of the root module. */
   readonly configuration: Pick<Configuration, "variables">;
@@ -66,7 +66,7 @@ export interface PlanSource {
  *
  * @param json the output of `show -json` for the plan file
  */
-export function buildPlan(json: Json, source: PlanSource): Plan {
+export function buildPlan(json: Json, source: PlanConversionInput): Plan {
   const drifted = listManagedChanges(json, "resource_drift");
   const gone = new Map(
     drifted
@@ -113,14 +113,17 @@ export function buildPlan(json: Json, source: PlanSource): Plan {
 const listManagedChanges = (json: Json, name: string): readonly Json[] =>
   arrayAt(json, name).filter((change) => textAt(change, "mode") === "managed");
 
-interface ChangeContext extends PlanSource {
+interface ChangeConversionContext extends PlanConversionInput {
   /** The `resource_drift` entries of the instances that the refresh found to be missing, keyed by address. */
   readonly gone: ReadonlyMap<string | undefined, Json>;
   readonly remainingHosts: ReadonlySet<string>;
 }
 
 /** Returns the resource and host pairs that still have an instance after the apply, as `RESOURCE HOST` strings. */
-function findRemainingHosts(resources: readonly Json[], subjects: SubjectResolver): ReadonlySet<string> {
+function findRemainingHosts(
+  resources: readonly Json[],
+  subjects: InstanceIdentityResolver,
+): ReadonlySet<string> {
   const remaining = resources
     .filter((change) => toPlannedAction(readActions(change)) !== "delete")
     .map(readAddressParts);
@@ -139,7 +142,11 @@ function readAddressParts(change: Json) {
   };
 }
 
-function buildPlannedChange(json: Json, action: PlannedAction, context: ChangeContext): PlannedChange {
+function buildPlannedChange(
+  json: Json,
+  action: PlannedAction,
+  context: ChangeConversionContext,
+): PlannedChange {
   const parts = readAddressParts(json);
   const subject = context.subjects(parts);
   const { before, after } = decodeBeforeAndAfter(json, parts.type, context);
@@ -193,7 +200,7 @@ function explainMissingObject(
   gone: Json | undefined,
   after: Value,
   type: string,
-  source: PlanSource,
+  source: PlanConversionInput,
 ): Reason | undefined {
   if (gone === undefined) return undefined;
   const stored = unmarkDeep(decodeBeforeAndAfter(gone, type, source).before).value;
@@ -222,7 +229,7 @@ function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Deci
 const sensitive = (value: Value | undefined): Value | undefined => value && withMark(value, "sensitive");
 
 /** Converts a `resource_drift` entry to a change in a refresh-only plan. */
-function buildDriftChange(json: Json, source: PlanSource): PlannedChange {
+function buildDriftChange(json: Json, source: PlanConversionInput): PlannedChange {
   const parts = readAddressParts(json);
   const { before, after } = decodeBeforeAndAfter(json, parts.type, source);
   const gone = readActions(json) === "delete";
@@ -247,7 +254,7 @@ function buildDriftChange(json: Json, source: PlanSource): PlannedChange {
 function buildUnchangedInstances(
   json: Json,
   drifted: readonly Json[],
-  source: PlanSource,
+  source: PlanConversionInput,
 ): readonly PlannedChange[] {
   const others = new Set(drifted.map((change) => textAt(change, "address")));
   return listModuleResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"))
@@ -267,7 +274,7 @@ function buildUnchangedInstances(
 function decodeBeforeAndAfter(
   json: Json,
   type: string,
-  source: PlanSource,
+  source: PlanConversionInput,
 ): { readonly before: Value; readonly after: Value } {
   const change = objectAt(json, "change");
   const before = decodeObject({ known: change.before, sensitive: change.before_sensitive }, type, source);
@@ -288,7 +295,7 @@ function decodeBeforeAndAfter(
  * Decodes the before or after value of a change. Attributes that would reveal a sensitive value, such as its digest,
  * are also marked as sensitive, because the engine does not mark them.
  */
-function decodeObject(from: PlanValueTrees, type: string, { schema }: PlanSource): Value {
+function decodeObject(from: PlanValueTrees, type: string, { schema }: PlanConversionInput): Value {
   const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
@@ -335,7 +342,7 @@ function readOutputType(name: string, values: Json): Type {
  */
 function sortChanges(
   changes: readonly PlannedChange[],
-  { resources }: ConfiguredOrder,
+  { resources }: ResourcesInDependencyOrder,
   json: Json,
 ): readonly PlannedChange[] {
   const isFetched = (change: PlannedChange): boolean =>

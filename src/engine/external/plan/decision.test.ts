@@ -6,13 +6,13 @@ import { fromPlain } from "../../../values/plain.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import { isNull, nullValue, type Value } from "../../../values/value.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { type ChangeToExplain, type DecisionContext, explainChange } from "./decision.ts";
+import { type ChangeExplanationContext, type ExternalResourceChange, explainChange } from "./decision.ts";
 
 const type = objectOf({ path: stringType, content: stringType });
 const object = (content: string) => fromPlain({ path: "/a", content }, type);
 const none = nullValue(type);
 const [before, after] = [object("a"), object("b")];
-const defaultContext: DecisionContext = {
+const defaultContext: ChangeExplanationContext = {
   log: createProviderLog(),
   destroys: false,
   gone: undefined,
@@ -26,7 +26,7 @@ const providerDecision: Decision = {
   requiresReplace: [],
 };
 
-const explain = (change: Partial<ChangeToExplain>, context: Partial<DecisionContext> = {}) =>
+const explain = (change: Partial<ExternalResourceChange>, context: Partial<ChangeExplanationContext> = {}) =>
   explainChange(
     { type: "conn3x_file", action: "update", before, after, reason: undefined, replacePaths: [], ...change },
     { ...defaultContext, ...context },
@@ -67,7 +67,7 @@ describe("with a decision from the attached provider", () => {
 });
 
 describe("without a provider decision, derives the reason from the engine's plan", () => {
-  test.each<[string, Partial<ChangeToExplain>, Partial<DecisionContext>, readonly string[]]>([
+  test.each<[string, Partial<ExternalResourceChange>, Partial<ChangeExplanationContext>, readonly string[]]>([
     ["an update", {}, {}, ["config"]],
     ["a creation", { action: "create", before: none }, {}, ["create"]],
     [

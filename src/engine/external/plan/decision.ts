@@ -3,19 +3,19 @@
  * engine's plan.
  */
 
-import type { Action, Decision, Reason } from "../../../revision/decision.ts";
+import type { Decision, InstancePlanAction, Reason } from "../../../revision/decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../../values/value.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 
-export type PlannedAction = Action;
+export type PlannedAction = InstancePlanAction;
 
 /** One resource change from an external engine's plan. */
-export interface ChangeToExplain {
+export interface ExternalResourceChange {
   readonly type: string;
   readonly action: PlannedAction;
   /** The prior object with its sensitivity marks. It is null for a creation. */
@@ -27,8 +27,8 @@ export interface ChangeToExplain {
 }
 
 /** The information about the run that is needed to explain a change. */
-export interface DecisionContext {
-  readonly log: ProviderLog;
+export interface ChangeExplanationContext {
+  readonly log: ProviderSideChannel;
   /** Whether the plan was created in destroy mode. */
   readonly destroys: boolean;
   /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
@@ -44,7 +44,7 @@ export interface DecisionContext {
  * Builds the {@link Decision} (action and reasons) for one resource change. The action comes from the engine's plan.
  * The reasons come from the Conn3x provider, if it recorded any.
  */
-export function explainChange(change: ChangeToExplain, context: DecisionContext): Decision {
+export function explainChange(change: ExternalResourceChange, context: ChangeExplanationContext): Decision {
   const { action, type, before, after } = change;
   if (action === "none") return noChangeDecision;
   const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
@@ -87,9 +87,9 @@ function deriveDecision(prior: Value, planned: Value): Decision {
 }
 
 function determineReasons(
-  { action, reason }: ChangeToExplain,
+  { action, reason }: ExternalResourceChange,
   { reasons, edits }: Decision,
-  { destroys, gone, removalReason }: DecisionContext,
+  { destroys, gone, removalReason }: ChangeExplanationContext,
   requiresReplace: readonly Path[],
 ): readonly Reason[] {
   switch (action) {

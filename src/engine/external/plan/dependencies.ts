@@ -8,7 +8,7 @@ import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "./subjects.ts";
 
 /** The configured resources, keyed by address and sorted so that dependencies come first. */
-export interface ConfiguredOrder {
+export interface ResourcesInDependencyOrder {
   readonly resources: ReadonlyMap<
     string,
     {
@@ -27,12 +27,12 @@ export interface ConfiguredOrder {
  */
 export function withDependencies(
   changes: readonly PlannedChange[],
-  { resources }: ConfiguredOrder,
+  { resources }: ResourcesInDependencyOrder,
 ): readonly PlannedChange[] {
   const all = indexChanges(changes);
   const changing = indexChanges(changes.filter(isChanging));
   return changes.map((change) => {
-    const findReferences = (index: ChangeIndex) => () =>
+    const findReferences = (index: ChangesByResource) => () =>
       (resources.get(getResourceAddress(change))?.references ?? []).flatMap((resource) =>
         findReferencedInstances(change, index.get(resource)),
       );
@@ -52,9 +52,9 @@ interface ResourceChanges {
 }
 
 /** The planned changes, grouped by resource address. */
-type ChangeIndex = ReadonlyMap<string, ResourceChanges>;
+type ChangesByResource = ReadonlyMap<string, ResourceChanges>;
 
-function indexChanges(changes: readonly PlannedChange[]): ChangeIndex {
+function indexChanges(changes: readonly PlannedChange[]): ChangesByResource {
   const index = new Map<string, ResourceChanges>();
   for (const change of changes) {
     const resource = getResourceAddress(change);

@@ -6,8 +6,8 @@
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { SelectionNames } from "../../select/names.ts";
-import type { ProgramRunner } from "../program/program-runner.ts";
+import type { RunFilterOptions } from "../../select/names.ts";
+import type { EngineCommandRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
 /** The group names of each host, keyed by circuit and then by host. */
@@ -18,9 +18,9 @@ type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly strin
  * evaluate, the engine's `console` command evaluates it. If that fails too, the group remains unknown.
  */
 export async function loadEngineInventory(
-  engine: ProgramRunner,
+  engine: EngineCommandRunner,
   loaded: LoadedConfiguration,
-  options: RunSettings & SelectionNames,
+  options: RunSettings & RunFilterOptions,
 ): Promise<Inventory> {
   const { limit = [], exclude = [], statePath } = options;
   const known = getInventory(loaded);

@@ -4,25 +4,25 @@
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { createFunctions } from "../../evaluate/names/functions.ts";
 import { createScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 
 /** The parts of a configuration that Conn3x can evaluate without the external engine. */
-export interface KnownConfiguration {
+export interface StaticallyKnownConfiguration {
   readonly loaded: LoadedConfiguration;
   /**
    * Creates an evaluation scope for a module, in which all resource values are unknown.
    *
    * @param report receives the errors in any local values that are evaluated
    */
-  scope(report: Report, module?: ModuleInstance): Scope;
+  scope(report: DiagnosticCallback, module?: ModuleInstance): Scope;
 }
 
 /**
@@ -32,12 +32,12 @@ export interface KnownConfiguration {
 export function loadKnownConfiguration(
   configuration: Configuration,
   variables: readonly VariableInput[],
-): KnownConfiguration {
+): StaticallyKnownConfiguration {
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const withoutForeign = { ...configuration, unsupportedBlocks: [], diagnostics: [] };
   const options = { configuration: withoutForeign, schema: providerSchema, variables, functions, planTime };
-  const loaded = loadForEvaluation({ ...options, unset: "unknown" }, new Problems());
+  const loaded = loadForEvaluation({ ...options, unset: "unknown" }, new DiagnosticCollector());
   return {
     loaded,
     scope: (report, module) =>
@@ -52,8 +52,8 @@ export function loadKnownConfiguration(
 export function lazyKnownConfiguration(
   configuration: Configuration,
   variables: readonly VariableInput[],
-): () => KnownConfiguration {
-  let known: KnownConfiguration | undefined;
+): () => StaticallyKnownConfiguration {
+  let known: StaticallyKnownConfiguration | undefined;
   return () => {
     known ??= loadKnownConfiguration(configuration, variables);
     return known;

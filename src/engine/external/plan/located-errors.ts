@@ -8,7 +8,7 @@ import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
 import { isSameError } from "./same-error.ts";
@@ -45,7 +45,7 @@ export function withLocatedErrors(
 export function mergeErrorsAcrossHosts(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const isSettingError = ({ severity, host, range }: Diagnostic): boolean =>
     severity === "error" && host !== undefined && range !== undefined;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   problems.reportAll(diagnostics.filter(isSettingError));
   return [...diagnostics.filter((diagnostic) => !isSettingError(diagnostic)), ...problems.all];
 }

@@ -8,20 +8,20 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { PlannedChange } from "../../plan.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { getResourceAddress } from "./subjects.ts";
 
 /** Returns one error for each object or path that several instances configure in conflicting ways. */
 export const findPlanConflicts = (
   changes: readonly PlannedChange[],
-  log: ProviderLog,
+  log: ProviderSideChannel,
   loaded: Pick<LoadedConfiguration, "resources">,
 ): readonly Diagnostic[] =>
   findConflicts(changes.flatMap((change) => toPlannedInstances(change, log, loaded)));
 
 function toPlannedInstances(
   change: PlannedChange,
-  log: ProviderLog,
+  log: ProviderSideChannel,
   { resources }: Pick<LoadedConfiguration, "resources">,
 ): readonly PlannedInstance[] {
   const { type, decision, after, address, circuit, member, ownKey, host } = change;

@@ -11,10 +11,10 @@ import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/js
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { decodePlanValue, listModuleResources } from "../../json/plan-values.ts";
-import type { Plan, PriorInstance } from "../../plan.ts";
+import type { Plan, PriorInstanceMetadata } from "../../plan.ts";
 import {
+  type AggregateCheckResult,
   type CheckResult,
-  type ConfiguredCheck,
   checkKinds,
   checkStatuses,
 } from "../../state/check-results.ts";
@@ -113,7 +113,7 @@ export function readVariables(
 
 /** Reads the results of checks and variable validations from a JSON plan, for every module instance. */
 export function readChecks(json: Json): Pick<Plan, "checks"> {
-  const checks = arrayAt(json, "checks").flatMap((check): readonly ConfiguredCheck[] => {
+  const checks = arrayAt(json, "checks").flatMap((check): readonly AggregateCheckResult[] => {
     const reported = textAt(objectAt(check, "address"), "kind");
     const kind = checkKinds.find((one) => one === reported);
     if (kind === undefined) return [];
@@ -152,7 +152,7 @@ export function readPlanTime(json: Json): Pick<Plan, "planTime"> {
  * Reads the metadata of the stored instances from a JSON plan, keyed by their addresses in the state. Deposed objects
  * are excluded.
  */
-export function readPriorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
+export function readPriorInstances(json: Json): ReadonlyMap<string, PriorInstanceMetadata> {
   const stored = listModuleResources(
     objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"),
   );

@@ -7,7 +7,7 @@ import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
 import type { Plan } from "../../plan.ts";
-import { isSelective, type SelectionNames } from "../../select/names.ts";
+import { isSelective, type RunFilterOptions } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";
 import {
   convertEnginePlan,
@@ -18,14 +18,14 @@ import {
 } from "../run/plan-and-apply.ts";
 import { noChangeDecision } from "./decision.ts";
 import { loadEngineInventory } from "./engine-inventory.ts";
-import type { KnownConfiguration } from "./known-configuration.ts";
+import type { StaticallyKnownConfiguration } from "./known-configuration.ts";
 import { createSubjectResolver } from "./subjects.ts";
-import { buildTargets, type Targets } from "./targets.ts";
+import { buildTargets, type TargetAddresses } from "./targets.ts";
 
 /** The user's selection, resolved against the instances in the configuration and the state. */
 export interface ResolvedSelection {
   /** The targets to pass to the engine, or undefined if the whole configuration is selected. */
-  readonly targets?: Targets;
+  readonly targets?: TargetAddresses;
   /** The plan for the whole configuration. It is only present if the selection is partial. */
   readonly fullPlan?: Plan;
   /** The inventory that the hosts were selected from. */
@@ -41,8 +41,8 @@ export interface ResolvedSelection {
  */
 export async function resolveSelection(
   { attached, engine, file }: EngineSession,
-  { loaded }: KnownConfiguration,
-  options: SelectionNames & RunSettings & Pick<ExternalRunOptions, "mode">,
+  { loaded }: StaticallyKnownConfiguration,
+  options: RunFilterOptions & RunSettings & Pick<ExternalRunOptions, "mode">,
   lock: "locked" | "unlocked" = "locked",
 ): Promise<ResolvedSelection> {
   if (!isSelective(options)) return { problems: [] };

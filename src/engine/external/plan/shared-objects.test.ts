@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { providerSchema } from "../../../core/create-provider.ts";
-import type { Action } from "../../../revision/decision.ts";
+import type { InstancePlanAction } from "../../../revision/decision.ts";
 import { fromPlain } from "../../../values/plain.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
@@ -12,7 +12,7 @@ import { keepSharedObjects } from "./shared-objects.ts";
 const type = schemaType(providerSchema.resources.get("conn3x_file")!);
 const file = (path: string, address = "192.0.2.1") => fromPlain({ path, id: path, ssh: { address } }, type);
 const none = nullValue(type);
-const change = (step: string, action: Action, before: Value, after: Value): PlannedChange => ({
+const change = (step: string, action: InstancePlanAction, before: Value, after: Value): PlannedChange => ({
   ...fakeChange("web", step, "web1", action),
   before,
   after,

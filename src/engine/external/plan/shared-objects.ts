@@ -13,13 +13,13 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/retained-object-warnings.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 
 /**
  * Finds planned deletions of host objects that another resource instance still manages. Marks them as kept in the plan,
  * and instructs the provider to leave those objects on the host.
  */
-export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
+export function keepSharedObjects(plan: Plan, log: ProviderSideChannel): Plan {
   const conn3xChanges = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
   const removals = conn3xChanges.filter((change) => removesObject(change) !== "no");
   if (removals.length === 0) return plan;
@@ -42,7 +42,11 @@ export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
   return { ...plan, changes, diagnostics: [...plan.diagnostics, ...retainedObjectWarnings(staying)] };
 }
 
-function toManagedObject(change: PlannedChange, side: "before" | "after", log: ProviderLog): ManagedObject {
+function toManagedObject(
+  change: PlannedChange,
+  side: "before" | "after",
+  log: ProviderSideChannel,
+): ManagedObject {
   const { type, address, host } = change;
   const planned = unmarkDeep(change[side]).value;
   const realNames =

@@ -16,11 +16,11 @@ import {
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import {
   getInstanceSubject,
-  type InstanceSubject,
+  type InstanceIdentity,
   qualifyResource,
 } from "../../evaluate/resources/subject.ts";
 
-export interface AddressParts {
+export interface ResourceAddressParts {
   /** The full address in the engine's notation, such as `module.a.conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly type: string;
@@ -29,13 +29,13 @@ export interface AddressParts {
 }
 
 /** A function that maps a resource instance address to its circuit, its step or handler, and its host. */
-export type SubjectResolver = (parts: AddressParts) => InstanceSubject;
+export type InstanceIdentityResolver = (parts: ResourceAddressParts) => InstanceIdentity;
 
 /**
  * Creates a function that maps a resource instance address to its circuit, step and host. It also handles instances
  * that were removed from the configuration but are still in the state.
  */
-export function createSubjectResolver(configuration: Configuration): SubjectResolver {
+export function createSubjectResolver(configuration: Configuration): InstanceIdentityResolver {
   const byAddress = new Map(
     [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) => {
       const module = formatCallPath(path);
@@ -67,13 +67,13 @@ export const getResourceAddress = ({
   address,
   type,
   name,
-}: Pick<AddressParts, "address" | "type" | "name">): string =>
+}: Pick<ResourceAddressParts, "address" | "type" | "name">): string =>
   resourceAddress({ module: getModuleAddress(address), type, name });
 
 export const isConn3xType = (type: string): boolean => type.startsWith("conn3x_");
 
 /** Parses an instance address. Returns undefined if it is not the address of a managed resource. */
-export function parseAddressParts(address: string): AddressParts | undefined {
+export function parseAddressParts(address: string): ResourceAddressParts | undefined {
   const parsed = parseAddress(withoutDeposedKey(address));
   return parsed && { address, type: parsed.type, name: parsed.name, key: parsed.key };
 }

@@ -3,7 +3,7 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan } from "../../plan.ts";
-import { isSelective, type SelectionNames } from "../../select/names.ts";
+import { isSelective, type RunFilterOptions } from "../../select/names.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { loadKnownConfiguration } from "./known-configuration.ts";
 import { createSubjectResolver } from "./subjects.ts";
@@ -54,13 +54,13 @@ const plan = parseJson(
     ].map(instance),
   }),
 );
-const resolveTargets = (names: SelectionNames, mode: Plan["mode"] = "normal") =>
+const resolveTargets = (names: RunFilterOptions, mode: Plan["mode"] = "normal") =>
   buildTargets(names, plan, {
     configured: loadKnownConfiguration(configuration, []).loaded,
     subjects: createSubjectResolver(configuration),
     mode,
   });
-const targets = (names: SelectionNames, mode?: Plan["mode"]) =>
+const targets = (names: RunFilterOptions, mode?: Plan["mode"]) =>
   [...resolveTargets(names, mode).targets].sort();
 
 describe("buildTargets", () => {
@@ -116,7 +116,8 @@ describe("buildTargets", () => {
   });
 
   test("reports addresses and hosts that match nothing", () => {
-    const summaries = (names: SelectionNames) => resolveTargets(names).problems.map(({ summary }) => summary);
+    const summaries = (names: RunFilterOptions) =>
+      resolveTargets(names).problems.map(({ summary }) => summary);
     expect(summaries({ target: ["conn3x_file.web__z"] })).toEqual(["Unknown address conn3x_file.web__z"]);
     expect(summaries({ target: ["module.n"] })).toEqual(["Unknown address module.n"]);
     expect(summaries({ limit: ["x*"] })).toEqual(["Unknown host x*"]);

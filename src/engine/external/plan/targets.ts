@@ -14,37 +14,37 @@ import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
 import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
-import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
+import type { Plan, PlannedChange, SelectionCoverage } from "../../plan.ts";
 import type { StoredResources } from "../../select/candidates.ts";
 import {
   isSelective,
   mayLeaveGaps,
-  type SelectionNames,
+  type RunFilterOptions,
   selectsIndividualSteps,
 } from "../../select/names.ts";
 import { createSelection } from "../../select/selection.ts";
-import { getResourceAddress, parseAddressParts, type SubjectResolver } from "./subjects.ts";
+import { getResourceAddress, type InstanceIdentityResolver, parseAddressParts } from "./subjects.ts";
 
-export interface TargetOptions {
+export interface TargetResolutionOptions {
   readonly configured: LoadedConfiguration;
   /** The inventory to select hosts from. Defaults to the hosts and groups that can be evaluated without the engine. */
   readonly inventory?: Inventory;
-  readonly subjects: SubjectResolver;
+  readonly subjects: InstanceIdentityResolver;
   readonly mode: Plan["mode"];
 }
 
 /**
  * The `-target` addresses that restrict an OpenTofu or Terraform plan to the hosts and steps that the user selected.
  */
-export interface Targets {
+export interface TargetAddresses {
   readonly targets: readonly string[];
   /** Checks whether the user selected the instance with this address. */
   includes(address: string): boolean;
   /**
    * The part of the configuration that the selection covers, or undefined if only the engine can resolve the selection.
    */
-  readonly coverage?: Coverage | undefined;
+  readonly coverage?: SelectionCoverage | undefined;
   /** Errors in the selection, such as names that match nothing. */
   readonly problems: readonly Diagnostic[];
 }
@@ -54,10 +54,14 @@ export interface Targets {
  *
  * @param plan the JSON plan for the whole configuration, which provides the list of instances
  */
-export function buildTargets(names: SelectionNames, plan: Json, options: TargetOptions): Targets {
+export function buildTargets(
+  names: RunFilterOptions,
+  plan: Json,
+  options: TargetResolutionOptions,
+): TargetAddresses {
   const instances = sortInstances(listInstances(plan, options.subjects), options.configured);
   const { direct, ours } = splitDataSourceTargets(names.target ?? []);
-  const rest: SelectionNames = { ...names, target: ours };
+  const rest: RunFilterOptions = { ...names, target: ours };
   if (direct.length > 0 && isSelective({ ...rest, target: [] }))
     return { ...emptyTargets, problems: [dataSourceFilterError] };
   const isDirect = (address: string): boolean => isTargeted(address, direct);
@@ -92,7 +96,7 @@ export function buildTargets(names: SelectionNames, plan: Json, options: TargetO
  * Unless they are targeted per host, it would include them on every host.
  */
 function addPrecedingInstances(
-  instances: readonly { readonly resource: string; readonly subject: InstanceSubject }[],
+  instances: readonly { readonly resource: string; readonly subject: InstanceIdentity }[],
   selected: ReadonlySet<string>,
   { resources }: LoadedConfiguration,
 ): ReadonlySet<string> {
@@ -147,8 +151,8 @@ const emptyTargets = { targets: [], includes: () => false } as const;
  */
 export function checkPlanWithinSelection(
   plan: Plan,
-  names: SelectionNames,
-  { includes }: Pick<Targets, "includes">,
+  names: RunFilterOptions,
+  { includes }: Pick<TargetAddresses, "includes">,
 ): readonly Diagnostic[] {
   const { limit = [], skipped = [] } = names;
   if (plan.mode !== "destroy" && limit.length + skipped.length === 0 && !mayLeaveGaps(names)) return [];
@@ -180,7 +184,7 @@ export function checkPlanWithinSelection(
   ];
 }
 
-function unselectedStepsError(unselected: readonly PlannedChange[], names: SelectionNames): Diagnostic {
+function unselectedStepsError(unselected: readonly PlannedChange[], names: RunFilterOptions): Diagnostic {
   const steps = [...groupBy(unselected, getResourceAddress)].map(([resource, changes]) => {
     const hosts = [...new Set(changes.flatMap(({ host }) => host ?? []))];
     const where = hosts.length > 3 ? `${hosts.length} hosts` : hosts.join(", ");
@@ -197,7 +201,7 @@ function unselectedStepsError(unselected: readonly PlannedChange[], names: Selec
   );
 }
 
-function listInstances(plan: Json, subjects: SubjectResolver) {
+function listInstances(plan: Json, subjects: InstanceIdentityResolver) {
   return arrayAt(plan, "resource_changes")
     .filter((change) => textAt(change, "mode") === "managed" && textAt(change, "deposed") === undefined)
     .map((change) => {

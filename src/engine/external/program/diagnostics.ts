@@ -11,20 +11,20 @@ import { at } from "../../../values/path.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { instanceLocation } from "../../plan/instance-reporter.ts";
-import { getResourceAddress, parseAddressParts, type SubjectResolver } from "../plan/subjects.ts";
-import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
+import { getResourceAddress, type InstanceIdentityResolver, parseAddressParts } from "../plan/subjects.ts";
+import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.ts";
 import { normaliseEngineMessage } from "./stderr-parser.ts";
 
-export type ReadDiagnostic = (json: Json) => Diagnostic;
+export type JsonDiagnosticParser = (json: Json) => Diagnostic;
 
 /**
  * Callbacks that recover details of the Conn3x provider's diagnostics that are lost when OpenTofu or Terraform relays
  * them.
  */
-export interface ProviderDiagnostics {
+export interface ProviderDiagnosticLookups {
   /** Checks whether a diagnostic applies to a whole host. Such a diagnostic is reported without an instance address. */
   readonly isHostDiagnostic?: (diagnostic: Diagnostic) => boolean;
-  readonly findUnsentFields?: FindUnsentFields;
+  readonly findUnsentFields?: ExtraDiagnosticFieldsLookup;
 }
 
 /**
@@ -33,9 +33,9 @@ export interface ProviderDiagnostics {
  */
 export function createDiagnosticReader(
   configuration: Configuration,
-  subjects: SubjectResolver,
-  { isHostDiagnostic, findUnsentFields }: ProviderDiagnostics = {},
-): ReadDiagnostic {
+  subjects: InstanceIdentityResolver,
+  { isHostDiagnostic, findUnsentFields }: ProviderDiagnosticLookups = {},
+): JsonDiagnosticParser {
   const all = [...walkConfigurations(configuration)];
   const declared = new Map(
     all.flatMap(({ configuration: { resources }, path }) =>

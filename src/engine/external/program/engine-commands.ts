@@ -8,7 +8,12 @@ import { createDiagnosticReader } from "./diagnostics.ts";
 import { parseJsonOutput } from "./engine-process.ts";
 import { createPrepareStep, initialise, needsInitialising, writeCompiledFiles } from "./prepare.ts";
 import type { EngineProgram } from "./program.ts";
-import { type EngineSession, openSession, type SessionOptions, type SessionSetup } from "./session.ts";
+import {
+  type EngineSession,
+  type EngineSessionOptions,
+  type EngineSessionSetup,
+  openSession,
+} from "./session.ts";
 import { parseEngineErrors } from "./stderr-parser.ts";
 
 /**
@@ -18,7 +23,7 @@ import { parseEngineErrors } from "./stderr-parser.ts";
  * @param initOptions additional options for `init`
  */
 export async function prepareEngine(
-  options: SessionOptions,
+  options: EngineSessionOptions,
   initOptions: readonly string[],
 ): Promise<{ readonly program?: EngineProgram; readonly diagnostics: readonly Diagnostic[] }> {
   const use = { ...compileFirst(options.configuration), reads: false, isInit: true };
@@ -34,7 +39,7 @@ export async function prepareEngine(
 }
 
 /** Runs the engine's `validate` on the compiled configuration, which also checks the resources of other providers. */
-export async function validateWithEngine(options: SessionOptions): Promise<readonly Diagnostic[]> {
+export async function validateWithEngine(options: EngineSessionOptions): Promise<readonly Diagnostic[]> {
   const { configuration } = options;
   const opened = await openSession(options, { ...compileFirst(configuration), reads: false });
   if (opened.session === undefined) return opened.problems;
@@ -80,7 +85,7 @@ export interface EngineOutput {
  * errors, because circuits are compiled only if `init` has to run first.
  */
 export function changeEngineState(
-  options: SessionOptions,
+  options: EngineSessionOptions,
   { subcommand: words, args, input, lockTimeout }: StateCommand,
 ): Promise<EngineOutput> {
   const { configuration, statePath } = options;
@@ -97,15 +102,15 @@ export function changeEngineState(
  * Runs the engine's `force-unlock` without a confirmation prompt. A leftover journal is not merged into the state,
  * because merging requires the lock.
  */
-export function unlockEngineState(options: SessionOptions, id: string): Promise<EngineOutput> {
+export function unlockEngineState(options: EngineSessionOptions, id: string): Promise<EngineOutput> {
   const { configuration } = options;
   const prepare = needsInitialising(configuration) ? () => writeCompiledFiles(configuration) : undefined;
   return runInSession(options, prepare, ["force-unlock", "-force", id]);
 }
 
 async function runInSession(
-  options: SessionOptions,
-  prepare: SessionSetup["prepare"],
+  options: EngineSessionOptions,
+  prepare: EngineSessionSetup["prepare"],
   command: readonly string[],
   input?: string,
 ): Promise<EngineOutput> {

@@ -161,13 +161,13 @@ const interruptedStatus = 128 + constants.signals.SIGINT;
 const signalStatus = (signal: NodeJS.Signals | null): number =>
   128 + (signal === null ? 0 : constants.signals[signal]);
 
-interface Collector {
+interface ProcessOutputCollector {
   readonly add: (chunk: Buffer) => void;
   readonly end: () => string;
 }
 
 /** Creates a collector that decodes output as it arrives. Plans can be large, so the raw chunks are not retained. */
-function createTextCollector(): Collector {
+function createTextCollector(): ProcessOutputCollector {
   const decoder = new StringDecoder("utf8");
   let text = "";
   return {
@@ -182,7 +182,7 @@ function createTextCollector(): Collector {
  * Creates a collector that calls `onLine` for each non-empty line. A line can span many chunks, because plan output
  * includes file contents.
  */
-function createLineCollector(onLine: (line: string) => void): Collector {
+function createLineCollector(onLine: (line: string) => void): ProcessOutputCollector {
   let pendingChunks: Buffer[] = [];
   const finish = (): void => {
     const line = Buffer.concat(pendingChunks).toString("utf8");

@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
 import { mergeJournal } from "../state/external-state.ts";
-import type { ProgramRunner } from "./program-runner.ts";
+import type { EngineCommandRunner } from "./program-runner.ts";
 
 const provider = { schema: providerSchema };
 
@@ -42,13 +42,13 @@ export async function writeCompiledFiles(
  * a killed run of the embedded engine left behind.
  */
 export const createPrepareStep =
-  ({ configuration, inputs, statePath, lockTimeout }: PrepareOptions) =>
+  ({ configuration, inputs, statePath, lockTimeout }: WorkingDirectoryOptions) =>
   async (): Promise<readonly Diagnostic[]> => [
     ...(await writeCompiledFiles(configuration, inputs)),
     ...(await mergeJournal({ configuration, statePath }, lockTimeout)),
   ];
 
-interface PrepareOptions {
+interface WorkingDirectoryOptions {
   readonly configuration: Configuration;
   /** The variable values, which are provided before a plan so that the hosts can be validated. */
   readonly inputs?: readonly VariableInput[];
@@ -82,7 +82,7 @@ export const needsInitialising = ({ unsupportedBlocks, modules, backend }: Confi
  * fails.
  */
 export async function initialise(
-  engine: ProgramRunner,
+  engine: EngineCommandRunner,
   initOptions: readonly string[] = [],
 ): Promise<readonly Diagnostic[]> {
   const command = ["init", "-input=false", "-json", ...initOptions];

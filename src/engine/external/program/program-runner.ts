@@ -3,7 +3,7 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
-import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
+import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.ts";
 import { createJsonOutputParser, type JsonOutputParser } from "../run/json-output-parser.ts";
 import { rescueState } from "../run/rescued-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
@@ -12,7 +12,7 @@ import { type EngineProgram, engineEnvironment, queryEnvironment } from "./progr
 import { stripErrorFormatting } from "./stderr-parser.ts";
 
 /** Runs the engine commands that belong to one Conn3x command. */
-export interface ProgramRunner {
+export interface EngineCommandRunner {
   readonly program: EngineProgram;
   /** The environment variables for the engine's commands. */
   readonly environment: NodeJS.ProcessEnv;
@@ -22,7 +22,7 @@ export interface ProgramRunner {
    */
   isStopped(): boolean;
   /** Runs a command whose arguments include `-json`, and converts its output to events. */
-  stream(args: readonly string[], events: EventSink): Promise<StreamResult>;
+  stream(args: readonly string[], events: EventSink): Promise<StreamedCommandResult>;
   /** Runs a command and returns its output. */
   run(args: readonly string[], input?: string): Promise<ProcessResult>;
   /** Runs a read-only command and returns its output. The user's `TF_CLI_ARGS` variables are ignored. */
@@ -30,19 +30,19 @@ export interface ProgramRunner {
 }
 
 /** The result of an engine command whose JSON output was streamed as events. */
-export interface StreamResult extends Pick<JsonOutputParser, "diagnostics" | "outputs"> {
+export interface StreamedCommandResult extends Pick<JsonOutputParser, "diagnostics" | "outputs"> {
   /** The exit status, which is 0 on success. */
   readonly status: number;
 }
 
-export interface ProgramRunnerOptions {
+export interface EngineCommandRunnerOptions {
   readonly program: EngineProgram;
   readonly configuration: Configuration;
   /** The environment variables that attach the Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
   /** Checks whether a diagnostic applies to a whole host. */
   readonly isHostDiagnostic: (diagnostic: Diagnostic) => boolean;
-  readonly findUnsentFields: FindUnsentFields;
+  readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
   readonly signal: AbortSignal | undefined;
   readonly forceSignal: AbortSignal | undefined;
 }
@@ -55,7 +55,7 @@ export function createProgramRunner({
   findUnsentFields,
   signal,
   forceSignal,
-}: ProgramRunnerOptions): ProgramRunner {
+}: EngineCommandRunnerOptions): EngineCommandRunner {
   const subjects = createSubjectResolver(configuration);
   const read = createDiagnosticReader(configuration, subjects, {
     isHostDiagnostic,

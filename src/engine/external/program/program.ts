@@ -10,15 +10,15 @@ export interface EngineProgram {
   /** The name or path that is used to start the program. */
   readonly path: string;
   /** The product name to use in messages. */
-  readonly product: Product;
+  readonly product: EngineProductName;
   /** The program's version, such as `1.12.6`. */
   readonly version: string;
 }
 
-export type Product = "OpenTofu" | "Terraform";
+export type EngineProductName = "OpenTofu" | "Terraform";
 
 /** The minimum major and minor version of each engine. These are the oldest releases that the tests cover. */
-const minimumVersions: Readonly<Record<Product, readonly [number, number]>> = {
+const minimumVersions: Readonly<Record<EngineProductName, readonly [number, number]>> = {
   OpenTofu: [1, 12],
   Terraform: [1, 11],
 };
@@ -42,7 +42,7 @@ export function findProgram(
   const found = /^(?<product>OpenTofu|Terraform) v(?<version>(?<major>\d+)\.(?<minor>\d+)\S*)/m.exec(stdout);
   if (status !== 0 || found?.groups === undefined)
     return { problem: unknownProgramError(engine, stdout + stderr) };
-  const product = found.groups.product as Product;
+  const product = found.groups.product as EngineProductName;
   const version = found.groups.version!;
   const [major, minor] = minimumVersions[product];
   const [actualMajor, actualMinor] = [Number(found.groups.major), Number(found.groups.minor)];
@@ -83,7 +83,7 @@ const unknownProgramError = (engine: string, output: string): Diagnostic =>
     `${engine} is neither OpenTofu nor Terraform. Its version output was ${JSON.stringify(output.trim().slice(0, 200))}. Set -engine to tofu, terraform or the path of one of these programs.`,
   );
 
-const outdatedVersionError = (engine: string, product: Product, version: string): Diagnostic =>
+const outdatedVersionError = (engine: string, product: EngineProductName, version: string): Diagnostic =>
   errorDiagnostic(
     "engine-too-old",
     `${product} is too old`,

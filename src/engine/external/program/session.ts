@@ -10,16 +10,16 @@ import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
 import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { readStateText } from "../state/external-state.ts";
-import type { ImportSource } from "../state/import-logins.ts";
+import type { ImportLoginInput } from "../state/import-logins.ts";
 import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
-import type { ReadLoginResolver } from "../state/stored-logins.ts";
+import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
 import { initialise, needsInitialising } from "./prepare.ts";
 import { type EngineProgram, findProgram } from "./program.ts";
-import { createProgramRunner, type ProgramRunner } from "./program-runner.ts";
+import { createProgramRunner, type EngineCommandRunner } from "./program-runner.ts";
 
-export interface SessionOptions {
+export interface EngineSessionOptions {
   /** The engine to run: `tofu`, `terraform` or the path of either program. */
   readonly engine: string;
   /** The configuration of the working directory. */
@@ -36,7 +36,7 @@ export interface SessionOptions {
 
 /** An external engine that is ready to run commands with the Conn3x provider attached. */
 export interface EngineSession {
-  readonly engine: ProgramRunner;
+  readonly engine: EngineCommandRunner;
   readonly attached: AttachedProvider;
   /** Returns the path of a file in the session's private directory. */
   file(name: string): string;
@@ -44,12 +44,12 @@ export interface EngineSession {
   close(): Promise<void>;
 }
 
-export type OpenedSession =
+export type OpenEngineSessionResult =
   | { readonly session: EngineSession; readonly problems?: undefined }
   | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** The setup that a particular command requires from an engine session. */
-export interface SessionSetup {
+export interface EngineSessionSetup {
   /**
    * Prepares the working directory after the engine has been located. If it returns errors, the session is not opened.
    */
@@ -60,13 +60,13 @@ export interface SessionSetup {
    */
   readonly reads: boolean;
   /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
-  readonly logins?: ReadLoginResolver;
+  readonly logins?: RefreshLoginResolverFactory;
   /** An existing provider log to continue, such as the log from a saved plan. */
-  readonly log?: ProviderLog;
+  readonly log?: ProviderSideChannel;
   /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
   readonly isInit?: boolean;
   /** Returns the objects to import and their configured logins. */
-  readonly imports?: () => ImportSource;
+  readonly imports?: () => ImportLoginInput;
 }
 
 /**
@@ -94,7 +94,10 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
  * Opens an engine session. Failures to locate, prepare or initialise the engine are returned as problems instead of
  * being thrown.
  */
-export async function openSession(options: SessionOptions, setup: SessionSetup): Promise<OpenedSession> {
+export async function openSession(
+  options: EngineSessionOptions,
+  setup: EngineSessionSetup,
+): Promise<OpenEngineSessionResult> {
   const { configuration, engine, sessions, signal, forceSignal } = options;
   keepHeapSmallWhileWaiting();
   const found = findProgram(engine);
@@ -145,7 +148,7 @@ export async function openSession(options: SessionOptions, setup: SessionSetup):
 /** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
 async function preloadStoredInstances(
   program: EngineProgram,
-  { statePath, signal, forceSignal }: SessionOptions,
+  { statePath, signal, forceSignal }: EngineSessionOptions,
 ): Promise<readonly EngineStateInstance[]> {
   const { text = "" } = await readStateText({ program, statePath, signal, forceSignal });
   return parseStateInstances(text);

@@ -14,19 +14,19 @@ import {
 } from "../../../core/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
-import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
+import { type ImportLoginInput, withImportLogins } from "../state/import-logins.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { ReadLoginResolver } from "../state/stored-logins.ts";
-import { type FindUnsentFields, recordDiagnosticCodes } from "./diagnostic-codes.ts";
+import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
+import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
-import { createProviderLog, type ProviderLog } from "./provider-log.ts";
+import { createProviderLog, type ProviderSideChannel } from "./provider-log.ts";
 
 /** The Conn3x provider that this process serves to an external engine. */
 export interface AttachedProvider {
   /** The environment variables that make the engine attach to the provider. */
   readonly environment: NodeJS.ProcessEnv;
-  readonly log: ProviderLog;
-  readonly findUnsentFields: FindUnsentFields;
+  readonly log: ProviderSideChannel;
+  readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
   /**
    * Runs `work` with a provider that treats every host as unreachable and does not record its decisions. This is used
    * to enumerate instances without contacting hosts.
@@ -41,7 +41,7 @@ export interface AttachedProvider {
   close(): Promise<void>;
 }
 
-export interface AttachOptions {
+export interface ProviderAttachOptions {
   /**
    * The SSH session pool for the whole command. Each engine connection has its own provider, and all of them share this
    * pool.
@@ -50,11 +50,11 @@ export interface AttachOptions {
   /** The instances in the state. They are used to batch the refresh into one round trip per host. */
   readonly stored: Promise<readonly EngineStateInstance[]>;
   /** Resolves the logins for reading stored instances. Defaults to the logins in the state. */
-  readonly logins?: ReadLoginResolver | undefined;
+  readonly logins?: RefreshLoginResolverFactory | undefined;
   /** An existing provider log to continue. Defaults to a new log. */
-  readonly log?: ProviderLog | undefined;
+  readonly log?: ProviderSideChannel | undefined;
   /** Returns the objects to import and their configured logins. */
-  readonly imports?: (() => ImportSource) | undefined;
+  readonly imports?: (() => ImportLoginInput) | undefined;
 }
 
 /**
@@ -65,7 +65,7 @@ export interface AttachOptions {
  */
 export async function attachProvider(
   directory: string,
-  { sessions, stored, logins, log = createProviderLog(), imports }: AttachOptions,
+  { sessions, stored, logins, log = createProviderLog(), imports }: ProviderAttachOptions,
 ): Promise<AttachedProvider> {
   let contactsHosts = true;
   const socket = await createSocketDirectory(directory);

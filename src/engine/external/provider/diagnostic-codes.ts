@@ -9,16 +9,19 @@ import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** The fields of a diagnostic that the plug-in protocol cannot carry. */
-type UnsentFields = Pick<Diagnostic, "code" | "shortReason">;
+type ExtraDiagnosticFields = Pick<Diagnostic, "code" | "shortReason">;
 
 /**
  * Returns the code and short reason of the provider diagnostic with this summary and detail, or undefined if the
  * diagnostic originated in the engine.
  */
-export type FindUnsentFields = (summary: string, detail: string) => UnsentFields | undefined;
+export type ExtraDiagnosticFieldsLookup = (
+  summary: string,
+  detail: string,
+) => ExtraDiagnosticFields | undefined;
 
-export interface DiagnosticCodes {
-  readonly find: FindUnsentFields;
+export interface DiagnosticCodeRegistry {
+  readonly find: ExtraDiagnosticFieldsLookup;
   /** Stops recording. Recorded codes can still be found. */
   stop(): void;
 }
@@ -26,8 +29,8 @@ export interface DiagnosticCodes {
 const textKey = (summary: string, detail: string): string => JSON.stringify([summary, detail.trim()]);
 
 /** Starts to record the code of every diagnostic that a provider in this process sends. */
-export function recordDiagnosticCodes(): DiagnosticCodes {
-  const codes = new Map<string, UnsentFields>();
+export function recordDiagnosticCodes(): DiagnosticCodeRegistry {
+  const codes = new Map<string, ExtraDiagnosticFields>();
   const stop = onDiagnosticSent(({ summary, detail, ...unsent }) => {
     codes.set(textKey(summary, detail), unsent);
   });

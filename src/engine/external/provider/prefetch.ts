@@ -12,7 +12,7 @@ import { valueKey } from "../../../values/value-key.ts";
 import { getPath } from "../../../values/walk.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { ReadLoginResolver, StoredLogin } from "../state/stored-logins.ts";
+import type { ConfiguredLoginOverride, RefreshLoginResolverFactory } from "../state/stored-logins.ts";
 
 /**
  * Wraps a provider so that the first read of a host prefetches all of that host's stored instances.
@@ -24,9 +24,9 @@ import type { ReadLoginResolver, StoredLogin } from "../state/stored-logins.ts";
 export function withPrefetch(
   provider: Provider,
   stored: Promise<readonly EngineStateInstance[]>,
-  logins: ReadLoginResolver = () => () => undefined,
+  logins: RefreshLoginResolverFactory = () => () => undefined,
 ): Provider {
-  let index: Promise<PrefetchIndex> | undefined;
+  let index: Promise<PrefetchGroupLookup> | undefined;
   const responses = new Map<string, Promise<ReadResponse>>();
   const startedGroups = new Set<string>();
 
@@ -59,7 +59,7 @@ export function withPrefetch(
 async function readWithLogin(
   provider: Provider,
   request: ReadRequest,
-  stored: StoredLogin | undefined,
+  stored: ConfiguredLoginOverride | undefined,
 ): Promise<ReadResponse> {
   if (stored === undefined) return provider.readResource(request);
   const response = await provider.readResource({ ...request, login: stored.login });
@@ -75,23 +75,23 @@ interface PrefetchRead {
   readonly request: ReadRequest;
 }
 
-interface PrefetchIndex {
+interface PrefetchGroupLookup {
   /** Maps the key of each read request to its group, which identifies a provider configuration and a host. */
   readonly groups: ReadonlyMap<string, string>;
   /** The instances that have not been read yet, keyed by group. */
   readonly members: Map<string, readonly PrefetchRead[]>;
   /** The configured SSH settings that override outdated ones in the state, keyed by read request. */
-  readonly logins: ReadonlyMap<string, StoredLogin>;
+  readonly logins: ReadonlyMap<string, ConfiguredLoginOverride>;
 }
 
 function buildPrefetchIndex(
   provider: Provider,
   instances: readonly EngineStateInstance[],
-  readLogins: ReadLoginResolver,
-): PrefetchIndex {
+  readLogins: RefreshLoginResolverFactory,
+): PrefetchGroupLookup {
   const groups = new Map<string, string>();
   const members = new Map<string, PrefetchRead[]>();
-  const logins = new Map<string, StoredLogin>();
+  const logins = new Map<string, ConfiguredLoginOverride>();
   const resolveLogin = readLogins(instances);
   for (const stored of instances) {
     if (!provider.schema.resources.has(stored.type)) continue;

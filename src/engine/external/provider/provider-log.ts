@@ -17,7 +17,7 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Decision, KeepReason } from "../../../revision/decision.ts";
+import type { Decision, KeepOnHostReason } from "../../../revision/decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
@@ -34,7 +34,7 @@ import { createSecretObjects } from "../plan/secret-objects.ts";
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
  * instructions for the apply, such as which objects to leave on their hosts.
  */
-export interface ProviderLog {
+export interface ProviderSideChannel {
   /**
    * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep} and
    * {@link hideOutput}.
@@ -64,9 +64,9 @@ export interface ProviderLog {
    */
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
-  keep(type: string, prior: Value, because: KeepReason): void;
+  keep(type: string, prior: Value, because: KeepOnHostReason): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
-  keepReason(type: string, prior: Value): KeepReason | undefined;
+  keepReason(type: string, prior: Value): KeepOnHostReason | undefined;
   /**
    * Records that the plan adopts an existing object. If the object has disappeared by apply time, the apply fails
    * instead of creating it.
@@ -94,14 +94,14 @@ export interface ProviderLog {
   /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
   /** Returns the entries that a saved plan needs, in a form that can be serialised as JSON. */
-  serialise(): SerialisedLog;
+  serialise(): SavedSideChannelData;
 }
 
 /** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
 export type DesiredObject = Pick<PlannedInstance, "wanted" | "realNames">;
 
 /** The part of a provider log that is stored in a saved plan. */
-export interface SerialisedLog {
+export interface SavedSideChannelData {
   readonly decisions: readonly {
     readonly prior: string;
     readonly planned: string;
@@ -109,11 +109,11 @@ export interface SerialisedLog {
   }[];
   readonly unread: readonly string[];
   readonly read: readonly string[];
-  readonly keeps: readonly (readonly [object: string, because: KeepReason])[];
+  readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
   readonly differences?: readonly (readonly [object: string, differences: Differences])[];
 }
 
-interface DecisionEntry {
+interface RecordedPlanDecision {
   readonly planned: string;
   readonly decision: Decision;
 }
@@ -129,9 +129,9 @@ const diagnosticKey = ({ severity, summary, detail }: Diagnostic): string =>
  * @param saved the serialised entries of an earlier log to start from
  */
 export function createProviderLog(
-  saved: SerialisedLog = { decisions: [], unread: [], read: [], keeps: [] },
-): ProviderLog {
-  const entries = new Map<string, DecisionEntry[]>();
+  saved: SavedSideChannelData = { decisions: [], unread: [], read: [], keeps: [] },
+): ProviderSideChannel {
+  const entries = new Map<string, RecordedPlanDecision[]>();
   const unread = new Set(saved.unread);
   const read = new Set(saved.read);
   const failedReads = new Map<string, () => Promise<ReadResponse>>();
@@ -146,7 +146,7 @@ export function createProviderLog(
   const realNames = new Map<string, RealNames>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
-  const addEntry = (prior: string, entry: DecisionEntry): void => {
+  const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
     const others = entries.get(prior);
     if (others === undefined) entries.set(prior, [entry]);
     else others.push(entry);

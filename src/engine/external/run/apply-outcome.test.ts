@@ -3,7 +3,7 @@ import { containsMark, unmarkDeep } from "../../../values/marks.ts";
 import { toPlain } from "../../../values/plain.ts";
 import type { Event } from "../../event.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
-import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
 import {
   type CapturedEngine,
   capturedApply,
@@ -62,7 +62,10 @@ describe.each(capturedEngines)("%s", (engine) => {
   test("counts objects that were left on their host as kept", () => {
     const plan = capturedPlan(engine, "destroy");
     const { events, streamed } = capturedApply(engine, "destroy");
-    const log: ProviderLog = { ...createProviderLog(), wasKept: (type) => /directory|link/.test(type) };
+    const log: ProviderSideChannel = {
+      ...createProviderLog(),
+      wasKept: (type) => /directory|link/.test(type),
+    };
     const received: Event[] = [];
     const sink = annotateApplyEvents(plan, log, (event) => received.push(event));
     for (const event of events) sink(event);

@@ -10,7 +10,7 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { ApplyOutcome, FailedInstance } from "../../apply-outcome.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { StreamResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/program-runner.ts";
 
 /**
  * Counts the completed changes of an apply, and lists the changes that failed or were not done.
@@ -20,7 +20,7 @@ import type { StreamResult } from "../program/program-runner.ts";
 export function computeApplyOutcome(
   plan: Plan,
   events: readonly Event[],
-  streamed: Pick<StreamResult, "status" | "diagnostics" | "outputs">,
+  streamed: Pick<StreamedCommandResult, "status" | "diagnostics" | "outputs">,
 ): ApplyOutcome {
   const activeChanges = plan.changes.filter(({ decision }) => decision.action !== "none");
   const failures = events.filter((event) => event.kind === "apply_errored");

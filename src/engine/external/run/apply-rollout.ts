@@ -19,7 +19,7 @@ import {
   runEngineApply,
   runEnginePlan,
 } from "./plan-and-apply.ts";
-import type { Stage } from "./rollout.ts";
+import type { RolloutStage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
 /** Applies an approved plan one host batch at a time, using OpenTofu or Terraform. */
@@ -28,7 +28,7 @@ export async function applyRollout(
   options: ExternalRunOptions,
   loaded: LoadedConfiguration,
   plan: Plan,
-  stages: readonly Stage[],
+  stages: readonly RolloutStage[],
 ): Promise<ApplyOutcome> {
   const { events, mode, refresh, replace = [], signal } = options;
   const { log } = attached;

@@ -8,17 +8,17 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import { checkMissingHosts } from "../../plan/stored/deletes.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
-import type { Run } from "../../run.ts";
+import type { PlanApplyRun } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
 import { loadEngineInventory } from "../plan/engine-inventory.ts";
-import { type KnownConfiguration, lazyKnownConfiguration } from "../plan/known-configuration.ts";
+import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/known-configuration.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import {
@@ -31,9 +31,9 @@ import { keepSharedObjects } from "../plan/shared-objects.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
 import { createPrepareStep } from "../program/prepare.ts";
 import { type EngineSession, openSession } from "../program/session.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { handleGoneHosts } from "../state/gone-hosts.ts";
-import { createImportSource, type ImportSource } from "../state/import-logins.ts";
+import { createImportSource, type ImportLoginInput } from "../state/import-logins.ts";
 import { createReadLoginResolver } from "../state/stored-logins.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import {
@@ -51,12 +51,12 @@ import { splitIntoStages } from "./rollout.ts";
  * Starts a run by writing the compiled files, attaching the provider and running the engine's `plan`. Problems with the
  * engine, the configuration, the state or a host are returned in the run's diagnostics instead of being thrown.
  */
-export async function startExternalRun(options: ExternalRunOptions): Promise<Run> {
+export async function startExternalRun(options: ExternalRunOptions): Promise<PlanApplyRun> {
   const known = lazyKnownConfiguration(options.configuration, options.inputs);
-  const imports = (): ImportSource => {
+  const imports = (): ImportLoginInput => {
     const { loaded } = known();
     // Errors in import blocks are discarded here because the engine reports them.
-    return createImportSource(evaluateImportTargets(loaded, new Problems(), "passed"), loaded);
+    return createImportSource(evaluateImportTargets(loaded, new DiagnosticCollector(), "passed"), loaded);
   };
   const { session, problems } = await openSession(options, {
     prepare: createPrepareStep(options),
@@ -71,8 +71,8 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
 async function planInSession(
   session: EngineSession,
   options: ExternalRunOptions,
-  known: KnownConfiguration,
-): Promise<Run> {
+  known: StaticallyKnownConfiguration,
+): Promise<PlanApplyRun> {
   const { mode, refresh, replace = [], events } = options;
   const { engine } = session;
   const { log } = session.attached;
@@ -131,7 +131,7 @@ function checkAndNarrowPlan(
   { targets, fullPlan: everything }: ResolvedSelection,
   options: ExternalRunOptions,
   loaded: LoadedConfiguration,
-  log: ProviderLog,
+  log: ProviderSideChannel,
 ) {
   const selectionErrors = targets === undefined ? [] : checkPlanWithinSelection(fullPlan, options, targets);
   if (hasErrors(selectionErrors)) return { refusals: selectionErrors };

@@ -7,8 +7,8 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
 import { keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
-import type { SubjectResolver } from "../plan/subjects.ts";
-import type { ReadDiagnostic } from "../program/diagnostics.ts";
+import type { InstanceIdentityResolver } from "../plan/subjects.ts";
+import type { JsonDiagnosticParser } from "../program/diagnostics.ts";
 import { stateDumpMessage } from "./rescued-state.ts";
 
 /** A parser for an engine's JSON output, together with the results that it has collected. */
@@ -27,15 +27,19 @@ export interface JsonOutputParser {
   readonly unparsedLines: readonly string[];
 }
 
-export interface JsonOutputOptions {
-  readonly subjects: SubjectResolver;
-  readonly read: ReadDiagnostic;
+export interface JsonOutputParserOptions {
+  readonly subjects: InstanceIdentityResolver;
+  readonly read: JsonDiagnosticParser;
   readonly events: EventSink;
 }
 
 type ModifyingAction = "create" | "update" | "delete";
 
-export function createJsonOutputParser({ subjects, read, events }: JsonOutputOptions): JsonOutputParser {
+export function createJsonOutputParser({
+  subjects,
+  read,
+  events,
+}: JsonOutputParserOptions): JsonOutputParser {
   const diagnostics: Diagnostic[] = [];
   const unparsedLines: string[] = [];
   const startTimes = new Map<string, number>();

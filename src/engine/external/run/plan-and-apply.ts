@@ -15,16 +15,16 @@ import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
-import type { Coverage, Plan } from "../../plan.ts";
-import type { SelectionNames } from "../../select/names.ts";
+import type { Plan, SelectionCoverage } from "../../plan.ts";
+import type { RunFilterOptions } from "../../select/names.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { selectPlanFields } from "../plan/plan-fields.ts";
 import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/subjects.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
-import type { ProgramRunner, StreamResult } from "../program/program-runner.ts";
-import type { SessionOptions } from "../program/session.ts";
+import type { EngineCommandRunner, StreamedCommandResult } from "../program/program-runner.ts";
+import type { EngineSessionOptions } from "../program/session.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 import { createStoredLoginResolver, type StoredLoginResolver } from "../state/stored-logins.ts";
 
 /** The options for one invocation of the engine's `plan`. */
@@ -59,13 +59,13 @@ export interface RunSettings {
  * @param lock whether to lock the state while planning
  */
 export async function runEnginePlan(
-  engine: ProgramRunner,
+  engine: EngineCommandRunner,
   file: string,
   planOptions: EnginePlanOptions,
   settings: RunSettings,
   events: EventSink,
   lock: "locked" | "unlocked" = "locked",
-): Promise<StreamResult> {
+): Promise<StreamedCommandResult> {
   const { mode, refresh, replace, targets = [] } = planOptions;
   const args = [
     "plan",
@@ -89,7 +89,10 @@ export async function runEnginePlan(
 /** The exit status that indicates that the operating system could not start the engine. */
 const startFailureStatus = 127;
 
-const tooManyTargetsError = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
+const tooManyTargetsError = (
+  { product }: EngineCommandRunner["program"],
+  targets: readonly string[],
+): Diagnostic =>
   errorDiagnostic(
     "too-many-targets",
     "Too many targets for the command line",
@@ -102,7 +105,7 @@ const tooManyTargetsError = ({ product }: ProgramRunner["program"], targets: rea
  * Source: https://opentofu.org/docs/cli/commands/plan/, `-target-file`
  */
 function targetArguments(
-  { product }: ProgramRunner["program"],
+  { product }: EngineCommandRunner["program"],
   file: string,
   targets: readonly string[],
 ): readonly string[] {
@@ -118,11 +121,11 @@ export const variableArguments = ({ variables }: Pick<RunSettings, "variables">)
 
 /** Runs the engine's `apply` on a plan file and streams its events. */
 export const runEngineApply = (
-  engine: ProgramRunner,
+  engine: EngineCommandRunner,
   file: string,
   settings: RunSettings,
   events: EventSink,
-): Promise<StreamResult> =>
+): Promise<StreamedCommandResult> =>
   engine.stream(
     [
       "apply",
@@ -157,7 +160,7 @@ export type PlanJson =
 
 /** Runs `show -json` on a plan file and parses the fields that are needed for a plan in the given mode. */
 export async function readPlanJson(
-  engine: ProgramRunner,
+  engine: EngineCommandRunner,
   file: string,
   mode: Plan["mode"],
 ): Promise<PlanJson> {
@@ -182,7 +185,7 @@ export async function readPlanJson(
 export interface PlanMetadata {
   readonly mode: Plan["mode"];
   readonly isPartial: boolean;
-  readonly coverage?: Coverage | undefined;
+  readonly coverage?: SelectionCoverage | undefined;
   readonly refresh: boolean;
   /** The diagnostics that were reported during planning. */
   readonly diagnostics: readonly Diagnostic[];
@@ -195,7 +198,7 @@ export interface PlanMetadata {
 export function convertEnginePlan(
   json: Json,
   metadata: PlanMetadata,
-  log: ProviderLog,
+  log: ProviderSideChannel,
   loaded: LoadedConfiguration,
 ): Plan {
   const plan = buildPlan(json, {
@@ -223,7 +226,7 @@ export function convertEnginePlan(
  * Records the objects that the engine marks as sensitive, so that the provider hides command and host output that could
  * contain their values.
  */
-function hideSensitiveOutput(changes: Plan["changes"], log: ProviderLog): void {
+function hideSensitiveOutput(changes: Plan["changes"], log: ProviderSideChannel): void {
   for (const { type, decision, before, after } of changes) {
     const schema = providerSchema.resources.get(type);
     if (schema === undefined || decision.action === "none") continue;
@@ -240,7 +243,11 @@ function hideSensitiveOutput(changes: Plan["changes"], log: ProviderLog): void {
  * Records the configured SSH settings for each planned deletion. The delete then connects in the same way as the
  * refresh did, instead of using possibly outdated settings from the state.
  */
-function recordDeletionLogins({ changes }: Plan, log: ProviderLog, logins: StoredLoginResolver): void {
+function recordDeletionLogins(
+  { changes }: Plan,
+  log: ProviderSideChannel,
+  logins: StoredLoginResolver,
+): void {
   for (const change of changes) {
     const { type, key, decision, before } = change;
     const deletesObject = decision.action === "delete" || decision.action === "replace";
@@ -255,7 +262,7 @@ function recordDeletionLogins({ changes }: Plan, log: ProviderLog, logins: Store
  * Marks the deletions that only remove an instance from the state and leave its object on the host. This was decided
  * earlier, either by a previous plan in this run or by the saved plan.
  */
-const markKeptObjects = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
+const markKeptObjects = (changes: Plan["changes"], log: ProviderSideChannel): Plan["changes"] =>
   changes.map((change) => {
     const { type, before, decision } = change;
     if (removesObject(change) === "no" || decision.keeps !== undefined) return change;
@@ -273,7 +280,7 @@ const markKeptObjects = (changes: Plan["changes"], log: ProviderLog): Plan["chan
 function markUnreadInstances(
   changes: Plan["changes"],
   { mode, isPartial, refresh }: PlanMetadata,
-  log: ProviderLog,
+  log: ProviderSideChannel,
 ): Plan["changes"] {
   const isPartialRefresh = isPartial && mode === "refresh-only";
   return changes.map((change) => {
@@ -292,7 +299,7 @@ function markUnreadInstances(
 }
 
 /** The options of a run by an external engine. */
-export interface ExternalRunOptions extends SessionOptions, RunSettings, SelectionNames {
+export interface ExternalRunOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
   /** The variable values, lowest precedence first. Conn3x needs them to evaluate the hosts and rollouts of circuits. */
   readonly inputs: readonly VariableInput[];
   readonly mode: Plan["mode"];

@@ -8,7 +8,7 @@ import { systemErrorSentence, systemErrorText } from "../../../diagnostics/syste
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import type { Plan } from "../../plan.ts";
-import type { SerialisedLog } from "../provider/provider-log.ts";
+import type { SavedSideChannelData } from "../provider/provider-log.ts";
 import type { PlanMetadata } from "./plan-and-apply.ts";
 import { isZip, readZipEntry, withZipEntry } from "./zip.ts";
 
@@ -17,7 +17,7 @@ const version = 2;
 
 /** The metadata that Conn3x adds to an engine's plan file. */
 export interface SavedPlanMetadata extends PlanMetadata {
-  readonly log: SerialisedLog;
+  readonly log: SavedSideChannelData;
   /**
    * The checksums of the Conn3x plugins at plan time. They are stored here because the engine verifies only the
    * provider's checksum.

@@ -1,5 +1,5 @@
 /**
- * @module Creates the {@link Run} objects for a plan that is applied in one pass and for a run that failed to produce a
+ * @module Creates the {@link PlanApplyRun} objects for a plan that is applied in one pass and for a run that failed to produce a
  * plan.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -8,7 +8,7 @@ import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
-import type { Run } from "../../run.ts";
+import type { PlanApplyRun } from "../../run.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
@@ -25,7 +25,7 @@ export function createSinglePassRun(
   file: string,
   plan: Plan,
   loaded: LoadedConfiguration,
-): Run {
+): PlanApplyRun {
   return {
     plan,
     diagnostics: plan.diagnostics,
@@ -48,7 +48,7 @@ export function createSinglePassRun(
 export async function createRunWithoutPlan(
   diagnostics: readonly Diagnostic[],
   session?: Pick<EngineSession, "close">,
-): Promise<Run> {
+): Promise<PlanApplyRun> {
   await session?.close();
   return {
     plan: undefined,
@@ -63,8 +63,8 @@ export async function createRunWithoutPlan(
  */
 export async function closeOnFailure(
   session: Pick<EngineSession, "close">,
-  work: () => Promise<Run>,
-): Promise<Run> {
+  work: () => Promise<PlanApplyRun>,
+): Promise<PlanApplyRun> {
   try {
     return await work();
   } catch (error) {

@@ -10,7 +10,7 @@ import {
   checkAgainstApprovedPlan,
   checkBatchHosts,
   findSkipReason,
-  type Stage,
+  type RolloutStage,
   splitIntoStages,
 } from "./rollout.ts";
 
@@ -64,7 +64,7 @@ const stages = (plan: ReturnType<typeof fakePlan>, ...circuits: readonly Circuit
   return splitIntoStages(plan, { configured: loaded, scope, inventory: getInventory(loaded) });
 };
 /** Formats each stage as `CIRCUIT BATCH: MEMBER@HOST ...`. */
-const formatStages = (all: readonly Stage[]) =>
+const formatStages = (all: readonly RolloutStage[]) =>
   all.map(
     ({ circuit: name, batch, changes }) =>
       `${name} ${batch}: ${changes.map(({ member, host }) => `${member}@${host}`).join(" ")}`,
@@ -118,7 +118,7 @@ describe("splitIntoStages", () => {
 
 describe("findSkipReason", () => {
   const [first, second] = stages(fakePlan(web({ h1: "create", h2: "create" })), circuit("web", "1", "1"))
-    .stages as readonly [Stage, Stage];
+    .stages as readonly [RolloutStage, RolloutStage];
   const failures = (...hosts: readonly string[]) => ({
     failedHosts: new Map([["web", new Set(hosts)]]),
     stopped: new Map<string, string>(),
@@ -136,7 +136,7 @@ describe("findSkipReason", () => {
 
   test("skips a dependent circuit if the preceding circuit failed on any host", () => {
     const change = fakeChange("db", "a", "d1", "create");
-    const last: Stage = { ...first, circuit: undefined };
+    const last: RolloutStage = { ...first, circuit: undefined };
     expect(findSkipReason(last, change, failures("h1"))).toBe(
       "the preceding circuit web did not complete on every host",
     );

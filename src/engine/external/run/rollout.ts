@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -13,12 +13,12 @@ import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { instanceLocation } from "../../plan/instance-reporter.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A part of a plan that is applied with a single invocation of the engine. */
-export interface Stage {
+export interface RolloutStage {
   /** The circuit that is rolled out, or undefined for the final stage, which contains all remaining changes. */
   readonly circuit: string | undefined;
   /** The zero-based index of the host batch. */
@@ -32,11 +32,11 @@ export interface Stage {
   readonly after: (circuit: string | undefined) => ReadonlySet<string>;
 }
 
-export interface RolloutSource {
+export interface RolloutConfiguration {
   readonly configured: Pick<LoadedConfiguration, "circuits" | "resources">;
   readonly inventory: Inventory;
   /** Creates the scope for evaluating the rollout settings in a module. */
-  scope(report: Report, module?: ModuleInstance): Scope;
+  scope(report: DiagnosticCallback, module?: ModuleInstance): Scope;
 }
 
 /**
@@ -46,9 +46,12 @@ export interface RolloutSource {
  */
 export function splitIntoStages(
   plan: Plan,
-  source: RolloutSource,
-): { readonly stages: readonly Stage[]; readonly problems: readonly Diagnostic[] } & Pick<Plan, "rollouts"> {
-  const problems = new Problems();
+  source: RolloutConfiguration,
+): { readonly stages: readonly RolloutStage[]; readonly problems: readonly Diagnostic[] } & Pick<
+  Plan,
+  "rollouts"
+> {
+  const problems = new DiagnosticCollector();
   if (plan.mode !== "normal") return { stages: [], problems: [] };
   const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
     if (circuit.rollout === undefined) return [];
@@ -72,7 +75,7 @@ export function splitIntoStages(
     const batches = groupBy(circuitChanges, ({ host }) => fleet.batchOf.get(host!));
     return Array.from(
       { length: fleet.batches },
-      (_, batch): Stage => ({
+      (_, batch): RolloutStage => ({
         circuit,
         batch,
         maxFailures: fleet.maxFailures,
@@ -84,7 +87,7 @@ export function splitIntoStages(
   });
   const staged = new Set(stages.flatMap(({ changes }) => changes));
   const rest = plan.changes.filter((change) => !staged.has(change) && isChanging(change));
-  const last: Stage = {
+  const last: RolloutStage = {
     circuit: undefined,
     batch: 0,
     maxFailures: 0,
@@ -103,7 +106,7 @@ export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;
 
 /** Returns a function that lists the circuits that a given circuit's resources depend on. */
-function findCircuitDependencies({ configured }: RolloutSource): Stage["after"] {
+function findCircuitDependencies({ configured }: RolloutConfiguration): RolloutStage["after"] {
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
   for (const [address, { allPredecessors }] of configured.resources) {
@@ -120,7 +123,7 @@ function findCircuitDependencies({ configured }: RolloutSource): Stage["after"] 
 /** Sorts circuits so that each one follows its dependencies, and otherwise preserves the configuration order. */
 function sortCircuits<T extends { readonly circuit: string }>(
   all: readonly T[],
-  before: Stage["after"],
+  before: RolloutStage["after"],
 ): readonly T[] {
   const done = new Set<T>();
   const visit = (one: T): void => {
@@ -142,7 +145,7 @@ export interface RolloutProgress {
 
 /** Returns the reason why a change in a stage must be skipped, or undefined if it can be applied. */
 export function findSkipReason(
-  { circuit, batch, maxFailures, after }: Stage,
+  { circuit, batch, maxFailures, after }: RolloutStage,
   change: PlannedChange,
   { failedHosts, stopped }: RolloutProgress,
 ): string | undefined {
@@ -156,7 +159,7 @@ export function findSkipReason(
 }
 
 /** Waits for the stage's configured pause. Returns early if the signal is aborted. */
-export async function pauseBefore({ pause }: Stage, signal: AbortSignal | undefined): Promise<void> {
+export async function pauseBefore({ pause }: RolloutStage, signal: AbortSignal | undefined): Promise<void> {
   if (pause > 0)
     await delay(pause, undefined, { ...(signal === undefined ? {} : { signal }) }).catch(() => undefined);
 }
@@ -196,7 +199,7 @@ export function checkAgainstApprovedPlan(
  * Returns an error if the plan for one rollout batch would also create or change the circuit's resources on hosts
  * outside that batch.
  */
-export function checkBatchHosts(batch: Plan, { circuit, changes }: Stage): Diagnostic | undefined {
+export function checkBatchHosts(batch: Plan, { circuit, changes }: RolloutStage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;
   const hosts = new Set(changes.map(({ host }) => host));
   const early = batch.changes.find(

@@ -1,19 +1,23 @@
 import { describe, expect, test } from "vitest";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Action } from "../../../revision/decision.ts";
+import type { InstancePlanAction } from "../../../revision/decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { StreamResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/program-runner.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
-import type { Stage } from "./rollout.ts";
+import type { RolloutStage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
-const success: StreamResult = { status: 0, diagnostics: [], outputs: {} };
-const change = (step: string, host: string, action: Action = "create") =>
+const success: StreamedCommandResult = { status: 0, diagnostics: [], outputs: {} };
+const change = (step: string, host: string, action: InstancePlanAction = "create") =>
   fakeChange("web", step, host, action);
 const all = ["h1", "h2", "h3"].flatMap((host) => [change("a", host), change("b", host)]);
 const changesOnHosts = (...hosts: readonly string[]) => all.filter(({ host }) => hosts.includes(host ?? ""));
-const stage = (batch: number, changes: readonly PlannedChange[], more: Partial<Stage> = {}): Stage => ({
+const stage = (
+  batch: number,
+  changes: readonly PlannedChange[],
+  more: Partial<RolloutStage> = {},
+): RolloutStage => ({
   circuit: "web",
   batch,
   maxFailures: 0,
@@ -43,7 +47,7 @@ const errorEvent = (changed: PlannedChange): Event => ({
 
 interface Scenario {
   readonly plan?: Plan;
-  readonly stages: readonly Stage[];
+  readonly stages: readonly RolloutStage[];
   /** The addresses of the instances that fail to apply. */
   readonly fails?: readonly string[];
   /** Returns the plan for a stage's targets. Defaults to the matching changes of the approved plan. */

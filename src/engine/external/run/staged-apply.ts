@@ -5,7 +5,7 @@ import { type Event, type EventSink, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/subjects.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
-import type { StreamResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/program-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
 import {
   checkAgainstApprovedPlan,
@@ -13,13 +13,13 @@ import {
   findSkipReason,
   isChanging,
   pauseBefore,
-  type Stage,
+  type RolloutStage,
 } from "./rollout.ts";
 
 export interface StagedApplyOptions {
   /** The plan that was shown and approved. */
   readonly plan: Plan;
-  readonly stages: readonly Stage[];
+  readonly stages: readonly RolloutStage[];
   readonly events: EventSink;
   readonly signal: AbortSignal | undefined;
   /**
@@ -31,9 +31,9 @@ export interface StagedApplyOptions {
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
-  ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamResult }>;
+  ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
   /** Applies the plan from the most recent call to `planStage`. */
-  applyStage(plan: Plan, events: EventSink): Promise<StreamResult>;
+  applyStage(plan: Plan, events: EventSink): Promise<StreamedCommandResult>;
 }
 
 /**
@@ -51,7 +51,7 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   const failedHosts = new Map<string | undefined, Set<string | undefined>>();
   const stopped = new Map<string | undefined, string>();
   const settled = new Set<string>();
-  const results: StreamResult[] = [];
+  const results: StreamedCommandResult[] = [];
   for (const stage of stages) {
     const ready: PlannedChange[] = [];
     for (const change of stage.changes) {
@@ -89,8 +89,8 @@ function emitSkippedEvent(
   events({ kind: "apply_skipped", subject, because, at: now() });
 }
 
-interface StageResult {
-  readonly results: readonly StreamResult[];
+interface RolloutStageResult {
+  readonly results: readonly StreamedCommandResult[];
   /** The addresses of the instances that turned out to need no change. */
   readonly settled: readonly string[];
   readonly failed: boolean;
@@ -98,10 +98,10 @@ interface StageResult {
 
 async function runStage(
   { plan, planStage, applyStage }: StagedApplyOptions,
-  stage: Stage,
+  stage: RolloutStage,
   failed: ReadonlySet<string>,
   events: EventSink,
-): Promise<StageResult> {
+): Promise<RolloutStageResult> {
   const addresses = new Set(stage.changes.map(({ address }) => address));
   const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
@@ -135,7 +135,7 @@ const toAddressPair = (change: PlannedChange) => ({
 function combineOutcomes(
   plan: Plan,
   received: readonly Event[],
-  results: readonly StreamResult[],
+  results: readonly StreamedCommandResult[],
   settled: ReadonlySet<string>,
   stopped: boolean,
 ): ApplyOutcome {

@@ -3,10 +3,10 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { createPrepareStep } from "../program/prepare.ts";
-import { openSession, type SessionOptions } from "../program/session.ts";
+import { type EngineSessionOptions, openSession } from "../program/session.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
-export interface ExternalConsoleOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
+export interface ExternalConsoleOptions extends EngineSessionOptions, Omit<RunSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }

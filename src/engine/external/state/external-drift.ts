@@ -11,29 +11,33 @@ import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { RefreshedInstance } from "../../plan/stored/refresh.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
-import type { SelectionNames } from "../../select/names.ts";
+import type { RunFilterOptions } from "../../select/names.ts";
 import { readState } from "../../state/read-state.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { lazyKnownConfiguration } from "../plan/known-configuration.ts";
 import { resolveSelection } from "../plan/resolve-selection.ts";
-import { createSubjectResolver, type SubjectResolver } from "../plan/subjects.ts";
-import type { Targets } from "../plan/targets.ts";
+import { createSubjectResolver, type InstanceIdentityResolver } from "../plan/subjects.ts";
+import type { TargetAddresses } from "../plan/targets.ts";
 import { writeCompiledFiles } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
-import { openSession, type SessionOptions } from "../program/session.ts";
-import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
+import { type EngineSessionOptions, openSession } from "../program/session.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
 import { type RunSettings, runEnginePlan } from "../run/plan-and-apply.ts";
 import { findBackendWithJournal, readStateText } from "./external-state.ts";
 import { type EngineStateInstance, parseStateInstances } from "./state-instances.ts";
-import { createMoveResolver, createReadLoginResolver, type ReadLoginResolver } from "./stored-logins.ts";
+import {
+  createMoveResolver,
+  createReadLoginResolver,
+  type RefreshLoginResolverFactory,
+} from "./stored-logins.ts";
 
 /** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
-export interface ExternalDriftOptions extends SessionOptions, RunSettings, SelectionNames {
+export interface ExternalDriftOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }
@@ -57,7 +61,8 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   const log = createProviderLog();
   const reads = new Map<string, Value>();
   const known = lazyKnownConfiguration(configuration, options.inputs);
-  const logins: ReadLoginResolver = (stored) => createReadLoginResolver(known().loaded, false)(stored);
+  const logins: RefreshLoginResolverFactory = (stored) =>
+    createReadLoginResolver(known().loaded, false)(stored);
   const setup = { prepare, reads: true, logins, log: withReadRecording(log, reads) };
   const { session, problems } = await openSession(options, setup);
   if (session === undefined) return { plan: undefined, diagnostics: problems };
@@ -104,7 +109,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
  *
  * @param reads receives the refreshed objects, keyed by the type and value of the stored object
  */
-function withReadRecording(log: ProviderLog, reads: Map<string, Value>): ProviderLog {
+function withReadRecording(log: ProviderSideChannel, reads: Map<string, Value>): ProviderSideChannel {
   return {
     ...log,
     watch(provider): Provider {
@@ -133,7 +138,7 @@ type StoredInstancesResult =
  */
 async function readStoredInstances(
   program: EngineProgram,
-  { statePath, signal, forceSignal }: SessionOptions,
+  { statePath, signal, forceSignal }: EngineSessionOptions,
 ): Promise<StoredInstancesResult> {
   const { text, problem: unread } = await readStateText({ program, statePath, signal, forceSignal });
   if (unread !== undefined) return { problem: unread };
@@ -148,7 +153,7 @@ async function readStoredInstances(
 function selectStoredInstances(
   stored: readonly EngineStateInstance[],
   loaded: LoadedConfiguration,
-  targets: Targets | undefined,
+  targets: TargetAddresses | undefined,
 ) {
   const now = createMoveResolver(stored, loaded);
   const addressOf = (one: EngineStateInstance): string => {
@@ -159,14 +164,14 @@ function selectStoredInstances(
   const addresses = new Set(stored.map(addressOf));
   return {
     meant: stored.filter((one) => isChosen(addressOf(one))),
-    isMissing: (_: string, { address }: InstanceSubject) => !addresses.has(address) && isChosen(address),
+    isMissing: (_: string, { address }: InstanceIdentity) => !addresses.has(address) && isChosen(address),
   };
 }
 
 interface RefreshContext {
   readonly loaded: LoadedConfiguration;
-  readonly subjects: SubjectResolver;
-  readonly log: ProviderLog;
+  readonly subjects: InstanceIdentityResolver;
+  readonly log: ProviderSideChannel;
   readonly reads: ReadonlyMap<string, Value>;
 }
 

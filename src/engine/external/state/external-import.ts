@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
@@ -13,12 +13,12 @@ import { isConn3xType } from "../plan/subjects.ts";
 import { commandFailureErrors } from "../program/engine-commands.ts";
 import { createPrepareStep } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
-import { openSession, type SessionOptions } from "../program/session.ts";
-import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
+import { type EngineSessionOptions, openSession } from "../program/session.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 import { createImportSource } from "./import-logins.ts";
 
-export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
+export interface ExternalImportOptions extends EngineSessionOptions, Omit<RunSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
   /** The address to import to, such as `conn3x_file.web__config["web1"]`. */
@@ -29,7 +29,7 @@ export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings,
 /** Runs the engine's `import` and returns any errors and warnings. */
 export async function importWithEngine(options: ExternalImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, inputs, address, id, statePath, lockTimeout } = options;
-  const problems = new Problems();
+  const problems = new DiagnosticCollector();
   const target = parseImportTarget(options, problems);
   if (target === undefined) return problems.all;
   const { loaded } = loadKnownConfiguration(configuration, inputs);
@@ -76,7 +76,7 @@ function createImportRecorder() {
   const log = createProviderLog();
   const warnings: Diagnostic[] = [];
   let requested = false;
-  const watch: ProviderLog["watch"] = (provider) => {
+  const watch: ProviderSideChannel["watch"] = (provider) => {
     const watched = log.watch(provider);
     return {
       ...watched,

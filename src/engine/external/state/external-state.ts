@@ -9,7 +9,7 @@ import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { resolveConfiguredBackend } from "../../state/backend/configured-backend.ts";
 import { fileBackend } from "../../state/file-backend.ts";
 import { openStore } from "../../state/open-store.ts";
-import type { PeekResult } from "../../state/peek.ts";
+import type { UnlockedStateReadResult } from "../../state/peek.ts";
 import { readState } from "../../state/read-state.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { readTextIfExists } from "../../state/state-file-text.ts";
@@ -25,7 +25,7 @@ export interface EngineStateSource {
   readonly forceSignal?: AbortSignal | undefined;
 }
 
-export type StateText =
+export type StatePullResult =
   | { readonly text: string; readonly problem?: undefined }
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
@@ -35,7 +35,7 @@ export async function readStateText({
   statePath,
   signal,
   forceSignal,
-}: EngineStateSource): Promise<StateText> {
+}: EngineStateSource): Promise<StatePullResult> {
   if (statePath !== undefined) return readStateFileText(statePath);
   const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, forceSignal };
   const pulled = await runEngine(command);
@@ -44,7 +44,7 @@ export async function readStateText({
     : { problem: statePullError(program.path, stripErrorFormatting(pulled.stderr)) };
 }
 
-async function readStateFileText(path: string): Promise<StateText> {
+async function readStateFileText(path: string): Promise<StatePullResult> {
   try {
     return { text: (await readTextIfExists(path)) ?? "" };
   } catch (error) {
@@ -63,7 +63,7 @@ async function readStateFileText(path: string): Promise<StateText> {
  *
  * @param engine `tofu`, `terraform` or the path of either program
  */
-export async function pullState(engine: string): Promise<PeekResult> {
+export async function pullState(engine: string): Promise<UnlockedStateReadResult> {
   const found = findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;

@@ -7,7 +7,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { forgetsGoneHosts, goneHostWarning, isChangeOnGoneHost } from "../../plan/stored/deletes.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderLog } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-log.ts";
 
 /**
  * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
@@ -16,7 +16,7 @@ import type { ProviderLog } from "../provider/provider-log.ts";
 export function handleGoneHosts(
   plan: Plan,
   loaded: Pick<LoadedConfiguration, "circuits">,
-  log: ProviderLog,
+  log: ProviderSideChannel,
 ): Plan {
   if (plan.mode !== "normal") return plan;
   const reported = new Map<string, Diagnostic>();

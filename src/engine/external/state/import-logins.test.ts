@@ -7,7 +7,7 @@ import { kinds } from "../../../resources/index.ts";
 import { at } from "../../../values/path.ts";
 import { objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { loadKnownConfiguration } from "../plan/known-configuration.ts";
 import { createImportSource, withImportLogins } from "./import-logins.ts";
@@ -61,7 +61,7 @@ async function importIds(...ids: readonly string[]) {
         return { imported: [{ type, state, private: new Uint8Array() }], diagnostics: [] };
       },
     },
-    () => createImportSource(evaluateImportTargets(loaded, new Problems(), "passed"), loaded),
+    () => createImportSource(evaluateImportTargets(loaded, new DiagnosticCollector(), "passed"), loaded),
   );
   const responses = [];
   for (const id of ids) responses.push(await provider.importResource("conn3x_file", id));

@@ -9,7 +9,7 @@ import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
 import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
 /** The objects to import and the configured logins of their hosts. */
-export interface ImportSource {
+export interface ImportLoginInput {
   readonly targets: readonly ImportTarget[];
   readonly logins: LoginLookup;
 }
@@ -17,7 +17,7 @@ export interface ImportSource {
 export const createImportSource = (
   targets: readonly ImportTarget[],
   loaded: LoadedConfiguration,
-): ImportSource => ({
+): ImportLoginInput => ({
   targets,
   logins: createLoginLookup(loaded),
 });
@@ -27,8 +27,8 @@ export const createImportSource = (
  *
  * @param source called lazily on the first import, because most runs import nothing
  */
-export function withImportLogins(provider: Provider, source: () => ImportSource): Provider {
-  let known: ImportSource | undefined;
+export function withImportLogins(provider: Provider, source: () => ImportLoginInput): Provider {
+  let known: ImportLoginInput | undefined;
   return {
     ...provider,
     async importResource(type, id) {

@@ -16,24 +16,24 @@ import { at } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { Problems } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
 import { createLoginLookup } from "../../plan/logins.ts";
 import { createValueInterner, loginKey } from "../../plan/objects/value-interner.ts";
 import { hostAddressChangedWarning, previousEndpoint } from "../../plan/stored/moved-host.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "../../plan/stored/moves.ts";
-import { emptyStateFile, State } from "../../state/state.ts";
+import { emptyStateFile, MutableState } from "../../state/state.ts";
 import type { EngineStateInstance } from "./state-instances.ts";
 
 /** The address of an instance in the state. */
-export interface StoredAddress {
+export interface StateInstanceAddress {
   /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
 }
 
 /** The SSH settings from the configuration, which override the possibly outdated settings in the state. */
-export interface StoredLogin {
+export interface ConfiguredLoginOverride {
   /** The configured `ssh` block, without marks. */
   readonly login: Value;
   /** The warning to report if the host's address has changed since the object was created. */
@@ -46,7 +46,10 @@ export interface StoredLogin {
  * @param object the stored object, without marks
  * @returns the login, or undefined if the stored login should be used
  */
-export type StoredLoginResolver = (address: StoredAddress, object: Value) => StoredLogin | undefined;
+export type StoredLoginResolver = (
+  address: StateInstanceAddress,
+  object: Value,
+) => ConfiguredLoginOverride | undefined;
 
 /**
  * Creates a function that resolves the configured logins for stored objects.
@@ -81,8 +84,8 @@ export function createStoredLoginResolver(
 export function createMoveResolver(
   stored: readonly EngineStateInstance[],
   loaded: LoadedConfiguration,
-): (address: StoredAddress) => StoredAddress {
-  const state = new State(emptyStateFile);
+): (address: StateInstanceAddress) => StateInstanceAddress {
+  const state = new MutableState(emptyStateFile);
   for (const { resource, key, type, name, ...one } of stored)
     state.put(
       type,
@@ -92,7 +95,7 @@ export function createMoveResolver(
     );
   const blocks = collectMovedBlocks(loaded.configuration);
   // Errors in the blocks are discarded here because the engine reports them.
-  const { moves } = applyCountMoves(applyMovedBlocks(state, blocks, new Problems()), loaded);
+  const { moves } = applyCountMoves(applyMovedBlocks(state, blocks, new DiagnosticCollector()), loaded);
   const currentAddresses = new Map(
     [...moves.values()].map(({ from, to }) => [
       instanceAddress(from.resource, from.key),
@@ -106,16 +109,16 @@ export function createMoveResolver(
  * A factory that takes all instances in the state and returns a function that looks up the SSH settings for refreshing
  * each one.
  */
-export type ReadLoginResolver = (
+export type RefreshLoginResolverFactory = (
   stored: readonly EngineStateInstance[],
-) => (one: EngineStateInstance, object: Value) => StoredLogin | undefined;
+) => (one: EngineStateInstance, object: Value) => ConfiguredLoginOverride | undefined;
 
 /**
  * Creates the lookup for the SSH settings that a refresh uses. It applies `moved` blocks first, so that renamed
  * instances are found in the configuration.
  */
 export const createReadLoginResolver =
-  (loaded: LoadedConfiguration, isDestroy: boolean): ReadLoginResolver =>
+  (loaded: LoadedConfiguration, isDestroy: boolean): RefreshLoginResolverFactory =>
   (stored) => {
     const logins = createStoredLoginResolver(loaded, isDestroy);
     const currentAddresses = createMoveResolver(stored, loaded);

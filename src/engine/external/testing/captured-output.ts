@@ -22,8 +22,8 @@ import { loadKnownConfiguration } from "../plan/known-configuration.ts";
 import { selectPlanFields } from "../plan/plan-fields.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
-import type { StreamResult } from "../program/program-runner.ts";
-import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
+import type { StreamedCommandResult } from "../program/program-runner.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
 import { createJsonOutputParser } from "../run/json-output-parser.ts";
 
 export const capturedEngines = ["tofu", "terraform"] as const;
@@ -68,7 +68,7 @@ const readFixture = (name: string): string =>
 export function capturedPlan(
   engine: CapturedEngine,
   name: "drift" | "replace" | "create" | "destroy",
-  log: ProviderLog = createProviderLog(),
+  log: ProviderSideChannel = createProviderLog(),
 ): Plan {
   const mode = name === "drift" ? "refresh-only" : name === "destroy" ? "destroy" : "normal";
   const json = parseJsonParts(readFixture(`${engine}-${name}-plan.json`), selectPlanFields(mode));
@@ -85,7 +85,7 @@ export function capturedApply(
   engine: CapturedEngine,
   name: "replace" | "create" | "destroy",
   status = 0,
-): { readonly events: readonly Event[]; readonly streamed: StreamResult } {
+): { readonly events: readonly Event[]; readonly streamed: StreamedCommandResult } {
   const events: Event[] = [];
   const lines = createJsonOutputParser({
     subjects,

@@ -2,13 +2,18 @@
  * @module Builds minimal plans and planned changes for tests.
  */
 
-import type { Action } from "../../../revision/decision.ts";
+import type { InstancePlanAction } from "../../../revision/decision.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** Builds a planned change for `conn3x_file.CIRCUIT__STEP["HOST"]`. */
-export const fakeChange = (circuit: string, step: string, host: string, action: Action): PlannedChange => ({
+export const fakeChange = (
+  circuit: string,
+  step: string,
+  host: string,
+  action: InstancePlanAction,
+): PlannedChange => ({
   address: `conn3x_file.${circuit}__${step}["${host}"]`,
   type: "conn3x_file",
   name: `${circuit}__${step}`,

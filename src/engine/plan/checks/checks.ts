@@ -6,14 +6,14 @@ import { isUnknown } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
-import { type ConditionTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
+import { type ConditionDiagnosticTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
 
 /** The result of a `check` block, with a warning for each assertion that failed or is still unknown. */
 export interface EvaluatedCheck extends CheckResult {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-const assertionTitles: ConditionTitles = {
+const assertionTitles: ConditionDiagnosticTitles = {
   failed: { code: "check-assertion-failed", summary: "Check block assertion failed" },
   unclear: { code: "invalid-condition-result", summary: "Invalid check assertion result" },
   later: { code: "condition-deferred", summary: "Check assertion deferred until apply" },

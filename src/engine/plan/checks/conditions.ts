@@ -2,7 +2,7 @@
  * @module Evaluates custom conditions and reports those that fail or are still unknown.
  * Source: https://opentofu.org/docs/language/expressions/custom-conditions/
  */
-import type { Condition } from "../../../compiler/index.ts";
+import type { CustomCondition } from "../../../compiler/index.ts";
 import {
   type Diagnostic,
   type DiagnosticTitle,
@@ -25,7 +25,7 @@ export interface UnmetCondition {
 }
 
 /** The diagnostic codes and summaries for failed, invalid and deferred conditions. */
-export interface ConditionTitles {
+export interface ConditionDiagnosticTitles {
   readonly failed: DiagnosticTitle;
   readonly unclear: DiagnosticTitle;
   readonly later: DiagnosticTitle;
@@ -33,16 +33,16 @@ export interface ConditionTitles {
 
 /** Evaluates conditions and returns those that did not pass, including those whose result is unknown. */
 export const findUnmetConditions = (
-  conditions: readonly Condition[],
+  conditions: readonly CustomCondition[],
   scope: Scope,
-  titles: ConditionTitles,
+  titles: ConditionDiagnosticTitles,
 ): readonly UnmetCondition[] =>
   conditions.flatMap((condition) => evaluateCondition(condition, scope, titles) ?? []);
 
 function evaluateCondition(
-  { condition, message }: Condition,
+  { condition, message }: CustomCondition,
   scope: Scope,
-  titles: ConditionTitles,
+  titles: ConditionDiagnosticTitles,
 ): UnmetCondition | undefined {
   const range = condition;
   const { value, diagnostics } = evaluate(condition, scope);
@@ -79,7 +79,7 @@ function evaluateCondition(
 /**
  * Evaluates a condition's `error_message`. Returns a generic message if the result is sensitive, unknown or invalid.
  */
-function evaluateErrorMessage(message: Condition["message"], scope: Scope): string {
+function evaluateErrorMessage(message: CustomCondition["message"], scope: Scope): string {
   const { value, diagnostics } = evaluate(message, scope);
   const text = convert(value, stringType);
   const isShown = !hasErrors(diagnostics) && !isConversionError(text) && !containsAnyMark(text.value);

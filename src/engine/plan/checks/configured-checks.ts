@@ -4,12 +4,12 @@
  */
 import { inModule } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { Checkable, CheckResult } from "../../state/check-results.ts";
+import type { CheckableObject, CheckResult } from "../../state/check-results.ts";
 
 /** Returns every check block, variable, output and resource that has conditions, once per module instance. */
-export function listCheckables({ modules, resources }: LoadedConfiguration): readonly Checkable[] {
+export function listCheckables({ modules, resources }: LoadedConfiguration): readonly CheckableObject[] {
   const named = modules.flatMap(({ address, configuration: { checks, variables, outputs } }) => {
-    const at = (kind: CheckResult["kind"], text: string): Checkable => ({
+    const at = (kind: CheckResult["kind"], text: string): CheckableObject => ({
       kind,
       address: inModule(address, text),
     });
@@ -23,10 +23,11 @@ export function listCheckables({ modules, resources }: LoadedConfiguration): rea
       ),
     ];
   });
-  const resourceChecks = [...resources.values()].flatMap(({ resource, lifecycle }): readonly Checkable[] =>
-    resource.mode === "data" || lifecycle.preconditions.length + lifecycle.postconditions.length === 0
-      ? []
-      : [{ kind: "resource", address: resource.address }],
+  const resourceChecks = [...resources.values()].flatMap(
+    ({ resource, lifecycle }): readonly CheckableObject[] =>
+      resource.mode === "data" || lifecycle.preconditions.length + lifecycle.postconditions.length === 0
+        ? []
+        : [{ kind: "resource", address: resource.address }],
   );
   return [...named, ...resourceChecks];
 }

@@ -9,13 +9,13 @@ import type { InstanceBindings } from "../../evaluate/names/instance-bindings.ts
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import {
-  type ConditionTitles,
+  type ConditionDiagnosticTitles,
   findUnmetConditions,
   toCheckResult,
   type UnmetCondition,
 } from "./conditions.ts";
 
-const conditionTitles = (blockType: string): ConditionTitles => ({
+const conditionTitles = (blockType: string): ConditionDiagnosticTitles => ({
   failed: { code: "condition-failed", summary: `Resource ${blockType} failed` },
   unclear: { code: "invalid-condition-result", summary: `Invalid ${blockType} result` },
   later: { code: "condition-deferred", summary: `Resource ${blockType} deferred until apply` },

@@ -4,9 +4,9 @@ import { inModule } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
-import { type ConditionTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
+import { type ConditionDiagnosticTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
 
-const titles: ConditionTitles = {
+const titles: ConditionDiagnosticTitles = {
   failed: { code: "output-precondition-failed", summary: "Output precondition failed" },
   unclear: { code: "invalid-condition-result", summary: "Invalid output precondition result" },
   later: { code: "condition-deferred", summary: "Output precondition deferred until apply" },

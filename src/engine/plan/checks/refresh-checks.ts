@@ -4,9 +4,9 @@
  */
 import { isNull } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
-import { PhaseValues } from "../../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../../evaluate/names/phase-values.ts";
 import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import type { Problems } from "../../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
 import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { CheckResult } from "../../state/check-results.ts";
@@ -29,11 +29,11 @@ type RefreshCheckOptions = Pick<PlanningOptions, "loaded" | "selection"> & {
 /** Evaluates the selected checks and conditions against the refreshed objects and returns their results. */
 export function evaluateRefreshChecks(
   options: RefreshCheckOptions,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): readonly CheckResult[] {
   const { loaded, selection } = options;
-  const values = new PhaseValues();
-  const warn = (problem: Parameters<Problems["report"]>[0]) =>
+  const values = new ResourceValueStore();
+  const warn = (problem: Parameters<DiagnosticCollector["report"]>[0]) =>
     problems.report({ ...problem, severity: "warning" });
   const scopes = createScopeFactory(loaded.evalContext, values, warn);
   const instances = [...loaded.resources.values()].flatMap((resource) =>
@@ -58,7 +58,7 @@ type ObservedInstance = ReturnType<typeof registerObservedInstances>[number];
 function registerObservedInstances(
   loaded: LoadedResource,
   { refreshed, selection }: RefreshCheckOptions,
-  values: PhaseValues,
+  values: ResourceValueStore,
   scopes: ScopeFactory,
 ) {
   const { resource, type, module } = loaded;

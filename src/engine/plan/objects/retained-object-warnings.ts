@@ -5,7 +5,7 @@
 
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Action, KeepReason } from "../../../revision/decision.ts";
+import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/decision.ts";
 import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
@@ -20,12 +20,12 @@ import { instanceLocation } from "../instance-reporter.ts";
 export interface RetainedObject {
   readonly address: string;
   readonly retainedBy: string;
-  readonly keeps?: KeepReason;
+  readonly keeps?: KeepOnHostReason;
   /**
    * The planned action of the instance that stops managing the object. It is `update` if that instance's `when` becomes
    * false.
    */
-  readonly action?: Action;
+  readonly action?: InstancePlanAction;
 }
 
 /**
@@ -60,12 +60,12 @@ function sameObjectWarnings(retained: readonly RetainedObject[]): readonly Diagn
   return [...renamed].flatMap(([rename, objects]) =>
     rename === "" || objects.length === 1
       ? objects.map(retainedObjectWarning)
-      : [renameWarning(JSON.parse(rename) as Rename, objects)],
+      : [renameWarning(JSON.parse(rename) as AddressRename, objects)],
   );
 }
 
 /** The old and new name of a host, step or module in a circuit. The circuit name includes its module path. */
-interface Rename {
+interface AddressRename {
   readonly noun: "host" | "step" | "module";
   readonly circuit: string;
   readonly from: string;
@@ -86,7 +86,7 @@ function retainedObjectWarning({ address, retainedBy }: RetainedObject): Diagnos
   );
 }
 
-function renameWarning(rename: Rename, objects: readonly RetainedObject[]): Diagnostic {
+function renameWarning(rename: AddressRename, objects: readonly RetainedObject[]): Diagnostic {
   const { noun, circuit, from, to } = rename;
   return warningDiagnostic(
     "object-not-deleted",
@@ -97,7 +97,7 @@ function renameWarning(rename: Rename, objects: readonly RetainedObject[]): Diag
 }
 
 /** Returns the hint to add a `moved` block, which preserves the state across a rename. */
-const movedBlockHint = ({ noun, from, to }: Rename): string =>
+const movedBlockHint = ({ noun, from, to }: AddressRename): string =>
   ` If you renamed ${noun} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(noun, from)} and to = ${formatReference(noun, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
 
 const formatReference = (noun: string, name: string): string =>
@@ -107,7 +107,7 @@ const formatReference = (noun: string, name: string): string =>
  * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
  * Addresses are compared because the state has no other record of the old instance's identity.
  */
-function detectRename({ address, retainedBy }: RetainedObject): Rename | undefined {
+function detectRename({ address, retainedBy }: RetainedObject): AddressRename | undefined {
   const [old, now] = [parseAddress(address), parseAddress(retainedBy)];
   if (old === undefined || now === undefined || old.modules.length !== now.modules.length) return undefined;
   const [before, after] = [splitNamedParts(old), splitNamedParts(now)];
@@ -121,7 +121,7 @@ function detectRename({ address, retainedBy }: RetainedObject): Rename | undefin
 }
 
 /** A part of an address that a `moved` block in a circuit can rename. */
-interface NamedPart extends Pick<Rename, "noun" | "circuit"> {
+interface RenamableAddressPart extends Pick<AddressRename, "noun" | "circuit"> {
   /** The name of the host, step or module, or undefined if it is not part of a circuit. */
   readonly name: string | undefined;
   /** The rest of this address segment. It must be identical in both addresses for the change to count as a rename. */
@@ -129,8 +129,8 @@ interface NamedPart extends Pick<Rename, "noun" | "circuit"> {
 }
 
 /** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
-function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly NamedPart[] {
-  const member = (noun: Rename["noun"], compiled: string, rest: unknown): NamedPart => {
+function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly RenamableAddressPart[] {
+  const member = (noun: AddressRename["noun"], compiled: string, rest: unknown): RenamableAddressPart => {
     const { circuit = compiled, member: own } = splitResourceName(compiled) ?? {};
     return { noun, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
   };

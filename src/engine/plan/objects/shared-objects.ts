@@ -2,7 +2,7 @@
  * @module Prevents the deletion of an object that another instance still manages, for example after a step was renamed
  * or when two steps manage the same file.
  */
-import { findRetentions, type ManagedObject, type Retention } from "../../../core/index.ts";
+import { findRetentions, type ManagedObject, type ObjectRetentionReason } from "../../../core/index.ts";
 import { objectName, type PlannedInstance } from "../planned-instance.ts";
 
 /**
@@ -17,7 +17,7 @@ export function findSharedObjects(
   ending: readonly PlannedInstance[],
   staying: readonly PlannedInstance[],
   unselected: readonly ManagedObject[] = [],
-): ReadonlyMap<string, Retention> {
+): ReadonlyMap<string, ObjectRetentionReason> {
   if (ending.length === 0) return new Map();
   const retentions = findRetentions(
     ending.map((instance) => {

@@ -7,16 +7,16 @@ import { isNull, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
 import { listCallers } from "../../evaluate/modules/module-instance.ts";
 import { type InstanceBindings, unknownBindings } from "../../evaluate/names/instance-bindings.ts";
-import { PhaseValues } from "../../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../../evaluate/names/phase-values.ts";
 import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
-import { getInstanceSubject, type InstanceSubject } from "../../evaluate/resources/subject.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import type { Plan } from "../../plan.ts";
 
 export interface ConfiguredInstance {
   readonly resource: LoadedResource;
   readonly key: InstanceKey;
-  readonly subject: InstanceSubject;
+  readonly subject: InstanceIdentity;
   /** Returns the marked configured object, or undefined if evaluation fails. */
   readonly evaluate: () => Value | undefined;
 }
@@ -31,7 +31,7 @@ export function configuredInstances(
   loaded: LoadedConfiguration,
 ): ReadonlyMap<string, ConfiguredInstance> {
   const found = new Map(changes.map(({ address, after }) => [address, after]));
-  const values = new PhaseValues();
+  const values = new ResourceValueStore();
   const scopes = createScopeFactory({ ...loaded.evalContext, fixed: new Map() }, values, () => undefined);
   const instances = new Map<string, ConfiguredInstance>();
   for (const [name, resource] of loaded.resources) {

@@ -1,11 +1,11 @@
 /** @module Collects `removed` blocks and matches them against instances. */
-import type { Configuration, Removed } from "../../../compiler/index.ts";
+import type { Configuration, RemovedBlock } from "../../../compiler/index.ts";
 import { parseAddress } from "../../../values/address.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /** A `removed` block, with the names of the module calls that lead to its module. */
-export type DeclaredRemoval = Removed & { readonly path: readonly string[] };
+export type DeclaredRemoval = RemovedBlock & { readonly path: readonly string[] };
 
 /** Returns the `removed` blocks of a configuration and of all its child modules. */
 export const collectRemovedBlocks = (configuration: Configuration): readonly DeclaredRemoval[] =>

@@ -2,11 +2,11 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { KeepReason, Reason } from "../../../revision/decision.ts";
+import type { KeepOnHostReason, Reason } from "../../../revision/decision.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { Problems } from "../../evaluate/problems.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlanningState } from "../planning-state.ts";
@@ -22,7 +22,7 @@ import { instanceRemovalReason } from "./removal-reason.ts";
  */
 export async function planDeletes(
   planning: PlanningState,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<readonly PlannedInstance[]> {
   const { loaded, mode, refreshed, provider } = planning;
   const toDelete: RefreshedInstance[] = [];
@@ -86,7 +86,7 @@ function forgetIfRequested(
   planning: PlanningState,
   removed: readonly DeclaredRemoval[],
   instance: PlannedInstance,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): PlannedInstance {
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
@@ -97,7 +97,7 @@ function forgetIfRequested(
   return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
 
-const withKeptObject = (instance: PlannedInstance, keeps: KeepReason): PlannedInstance => ({
+const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): PlannedInstance => ({
   ...instance,
   decision: { ...instance.decision, keeps },
 });
@@ -122,7 +122,7 @@ export const isChangeOnGoneHost = ({
 /** Checks whether the instance's circuit sets `on_host_gone = "forget"`. */
 export const forgetsGoneHosts = (
   { circuits }: Pick<LoadedConfiguration, "circuits">,
-  { circuit }: InstanceSubject,
+  { circuit }: InstanceIdentity,
 ): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
 
 /**
@@ -130,14 +130,14 @@ export const forgetsGoneHosts = (
  *
  * @param forgets the result of {@link forgetsGoneHosts}
  */
-export const goneHostWarning = (subject: InstanceSubject, forgets: boolean): Diagnostic =>
+export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Diagnostic =>
   forgets ? forgottenHostWarning(subject) : unreachableHostWarning(subject);
 
 /** Returns the sentences that explain how to deal with a removed host that is unreachable. */
-export const goneHostAdvice = ({ host, circuit }: InstanceSubject): string =>
+export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
   `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, or set on_host_gone = "forget" in circuit ${circuit}.`;
 
-const unreachableHostWarning = (subject: InstanceSubject): Diagnostic =>
+const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
     "Removed host is unreachable",
@@ -145,7 +145,7 @@ const unreachableHostWarning = (subject: InstanceSubject): Diagnostic =>
     { host: subject.host! },
   );
 
-const forgottenHostWarning = (subject: InstanceSubject): Diagnostic =>
+const forgottenHostWarning = (subject: InstanceIdentity): Diagnostic =>
   warningDiagnostic(
     "host-forgotten",
     "Unreachable host will be removed from the state",
@@ -160,7 +160,7 @@ const forgottenHostWarning = (subject: InstanceSubject): Diagnostic =>
  */
 export const checkMissingHosts = (
   { circuits }: Pick<Configuration, "circuits">,
-  instances: readonly Pick<InstanceSubject, "circuit">[],
+  instances: readonly Pick<InstanceIdentity, "circuit">[],
 ): readonly Diagnostic[] =>
   circuits
     .filter(({ name, isCalled }) => isCalled && instances.some(({ circuit }) => circuit === name))

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../values/group-by.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { type Dependencies, sortTopologically } from "../../graph/order.ts";
+import { type DependenciesByNode, sortTopologically } from "../../graph/order.ts";
 import { createDependencyResolver } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
@@ -19,7 +19,7 @@ export function sortForDestroy(
 export function destroyDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: LoadedConfiguration,
-): Dependencies {
+): DependenciesByNode {
   const order = resourceDestroyOrder(byResource, loaded);
   const position = new Map(order.map((resource, i) => [resource, i]));
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
@@ -47,7 +47,7 @@ const resourceDestroyOrder = (
 function creationDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: LoadedConfiguration,
-): Dependencies {
+): DependenciesByNode {
   const dependencies = new Map<string, readonly string[]>();
   const resolveStored = createDependencyResolver(byResource.keys());
   for (const [resource, instances] of byResource) {

@@ -3,7 +3,7 @@
  * is then refreshed like any other stored instance.
  */
 
-import { type Address, type Import, parseAddress } from "../../../compiler/index.ts";
+import { type ImportBlock, parseAddress, type ResourceOrModuleAddress } from "../../../compiler/index.ts";
 import { type ImportedInstance, type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import {
   type Diagnostic,
@@ -32,10 +32,10 @@ import { getPath, isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { createScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import type { Problems } from "../../evaluate/problems.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { expand, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
-import { State, type StateInstance } from "../../state/state.ts";
+import { MutableState, type StateInstance } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
 import { createLoginLookup, type LoginLookup } from "../logins.ts";
 
@@ -50,12 +50,12 @@ export interface ImportTarget {
 }
 
 /** The import targets, indexed by instance address. */
-export type Imports = ReadonlyMap<string, ImportTarget>;
+export type ImportTargetsByAddress = ReadonlyMap<string, ImportTarget>;
 
 export interface StateWithImports {
   /** A copy of the state that includes the imported instances, or the original state if no import was needed. */
-  readonly state: State;
-  readonly imports: Imports;
+  readonly state: MutableState;
+  readonly imports: ImportTargetsByAddress;
 }
 
 /**
@@ -64,7 +64,7 @@ export interface StateWithImports {
  */
 export function evaluateImportTargets(
   loaded: LoadedConfiguration,
-  problems: Problems,
+  problems: DiagnosticCollector,
   unknown: "error" | "passed" = "error",
 ): readonly ImportTarget[] {
   for (const { configuration, path } of walkConfigurations(loaded.configuration))
@@ -95,7 +95,7 @@ export function evaluateImportTargets(
 }
 
 /** Validates `import` blocks without reading the state or contacting any host. */
-export function checkImports(loaded: LoadedConfiguration, problems: Problems): void {
+export function checkImports(loaded: LoadedConfiguration, problems: DiagnosticCollector): void {
   const targets = evaluateImportTargets(loaded, problems, "passed");
   // A target may appear to be missing only because its declaration failed to compile.
   if (hasErrors(loaded.configuration.diagnostics)) return;
@@ -104,15 +104,15 @@ export function checkImports(loaded: LoadedConfiguration, problems: Problems): v
 }
 
 /** Checks whether the `for_each` of an `import` block is not fully known. */
-function hasUnknownKeys({ forEach }: Import, scope: Scope): boolean {
+function hasUnknownKeys({ forEach }: ImportBlock, scope: Scope): boolean {
   const value = forEach && evaluate(forEach, scope).value;
   return value !== undefined && !isWhollyKnown(value);
 }
 
 function evaluateImportTarget(
-  { to, id, range }: Import,
+  { to, id, range }: ImportBlock,
   scope: Scope,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): ImportTarget | undefined {
   const address = parseAddress(to, (expression) => {
     const { value, diagnostics } = evaluate(expression, scope);
@@ -141,7 +141,10 @@ function evaluateImportTarget(
   return { ...toInstanceRef(address, address.resource), id: value.data as string, range };
 }
 
-const toInstanceRef = ({ modules }: Address, { key, ...name }: NonNullable<Address["resource"]>) => ({
+const toInstanceRef = (
+  { modules }: ResourceOrModuleAddress,
+  { key, ...name }: NonNullable<ResourceOrModuleAddress["resource"]>,
+) => ({
   resource: resourceAddress({ module: formatModulePath({ modules }), type: name.type, name: name.name }),
   key,
 });
@@ -151,11 +154,11 @@ const toInstanceRef = ({ modules }: Address, { key, ...name }: NonNullable<Addre
  * and are skipped.
  */
 export async function importIntoState(
-  state: State,
+  state: MutableState,
   targets: readonly ImportTarget[],
   loaded: LoadedConfiguration,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<StateWithImports> {
   const missing = targets.filter(({ resource, key }) => state.get(resource, key) === undefined);
   if (missing.length === 0) return { state, imports: new Map() };
@@ -166,7 +169,7 @@ export async function importIntoState(
       instance: await importObject(target, loaded, logins, provider, problems),
     })),
   );
-  const workingState = new State(state.toFile({ serial: 0, lineage: "" }));
+  const workingState = new MutableState(state.toFile({ serial: 0, lineage: "" }));
   const imports = new Map<string, ImportTarget>();
   for (const { target, instance } of found) {
     if (instance === undefined) continue;
@@ -183,7 +186,7 @@ export async function importObject(
   loaded: LoadedConfiguration,
   logins: LoginLookup,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<StateInstance | undefined> {
   const { resource, key, id, range } = target;
   const address = instanceAddress(resource, key);
@@ -271,7 +274,7 @@ export function importNotConfiguredError({ resource, key, range }: ImportTarget)
   );
 }
 
-const importInModuleError = ({ range }: Import): Diagnostic =>
+const importInModuleError = ({ range }: ImportBlock): Diagnostic =>
   errorDiagnostic(
     "import-block-in-module",
     "Import block not allowed in a child module",

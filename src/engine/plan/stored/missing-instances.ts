@@ -9,13 +9,13 @@ import { isObservable } from "../../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { markedObject } from "../planned-instance.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
 /** Checks whether a configured instance is selected but is not in the state, even after `moved` blocks are applied. */
-export type IsMissing = (resource: string, subject: InstanceSubject) => boolean;
+export type MissingInstancePredicate = (resource: string, subject: InstanceIdentity) => boolean;
 
 /**
  * Adds an informational entry to the plan for each instance that is configured but not in the state. No host is
@@ -23,7 +23,11 @@ export type IsMissing = (resource: string, subject: InstanceSubject) => boolean;
  *
  * @param plan a refresh-only plan
  */
-export function addMissingInstances(plan: Plan, loaded: LoadedConfiguration, isMissing: IsMissing): Plan {
+export function addMissingInstances(
+  plan: Plan,
+  loaded: LoadedConfiguration,
+  isMissing: MissingInstancePredicate,
+): Plan {
   const instances = configuredInstances(plan, loaded);
   const missing = [...instances.values()]
     .filter(({ resource, subject }) => hasObjects(resource) && isMissing(resource.resource.address, subject))

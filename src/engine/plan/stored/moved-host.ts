@@ -1,25 +1,25 @@
 /** @module Detects hosts whose address has changed since their instances were created. */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Endpoint, formatEndpoint, getEndpoint } from "../../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, type SshEndpoint } from "../../../host/login/index.ts";
 import { at } from "../../../values/path.ts";
 import { findRegisteredSecrets } from "../../../values/secrets/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 
 /** Returns the endpoint of a stored object if it differs from the configured endpoint, and undefined otherwise. */
-export function previousEndpoint(stored: Value, configured: Value | undefined): Endpoint | undefined {
+export function previousEndpoint(stored: Value, configured: Value | undefined): SshEndpoint | undefined {
   const [old, now] = [getEndpoint(getPath(stored, at("ssh"))), getEndpoint(configured)];
   return old !== undefined && now !== undefined && old !== now ? old : undefined;
 }
 
 /** An instance whose host may have a different address now than when the instance was created. */
-interface RelocatedInstance {
-  readonly subject: InstanceSubject;
+interface InstanceWithChangedHost {
+  readonly subject: InstanceIdentity;
   /** The configured `ssh` block. */
   readonly login: Value | undefined;
-  readonly movedFrom: Endpoint | undefined;
+  readonly movedFrom: SshEndpoint | undefined;
 }
 
 /**
@@ -30,7 +30,7 @@ export function hostAddressChangedWarning({
   subject,
   login,
   movedFrom,
-}: RelocatedInstance): Diagnostic | undefined {
+}: InstanceWithChangedHost): Diagnostic | undefined {
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;
   const now = getEndpoint(login) ?? "";

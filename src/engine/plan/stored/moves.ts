@@ -1,7 +1,12 @@
 /** @module Applies `moved` blocks, which give stored instances new addresses. */
 
-import type { Address, Configuration, Moved, Resource } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type {
+  Configuration,
+  MovedBlock,
+  Resource,
+  ResourceOrModuleAddress,
+} from "../../../compiler/index.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
   formatAddress,
@@ -9,7 +14,7 @@ import {
   type InstanceAddress,
   type InstanceKey,
   instanceAddress,
-  type ModuleStep,
+  type ModulePathSegment,
   parseAddress,
   type ResourceName,
   resourceAddress,
@@ -18,8 +23,8 @@ import {
 } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import type { Problems } from "../../evaluate/problems.ts";
-import { State, type StateResource } from "../../state/state.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
+import { MutableState, type StateResource } from "../../state/state.ts";
 
 /** The old and new address of a moved instance. */
 export interface MovedInstance {
@@ -28,16 +33,16 @@ export interface MovedInstance {
 }
 
 /** The moved instances, indexed by their new address. */
-export type Moves = ReadonlyMap<string, MovedInstance>;
+export type MovedInstancesByAddress = ReadonlyMap<string, MovedInstance>;
 
-export interface MovedState {
+export interface StateAfterMoves {
   /** A copy of the state with the moves applied, or the original state if nothing moved. */
-  readonly state: State;
-  readonly moves: Moves;
+  readonly state: MutableState;
+  readonly moves: MovedInstancesByAddress;
 }
 
 /** A `moved` block and the module that contains it. Its addresses are relative to each instance of that module. */
-export interface DeclaredMove extends Moved {
+export interface DeclaredMove extends MovedBlock {
   /** The names of the module calls that lead to the block's module. It is empty for the root module. */
   readonly path: readonly string[];
 }
@@ -53,18 +58,18 @@ export const collectMovedBlocks = (configuration: Configuration): readonly Decla
  * its final address.
  */
 export function applyMovedBlocks(
-  state: State,
+  state: MutableState,
   moved: readonly DeclaredMove[],
-  problems: Problems,
-): MovedState {
-  let workingState: State | undefined;
+  problems: DiagnosticCollector,
+): StateAfterMoves {
+  let workingState: MutableState | undefined;
   const moves = new Map<string, MovedInstance>();
   const report = (problem: Diagnostic) => problems.report(problem);
   for (let round = 0; round < moved.length; round++) {
     let changed = false;
     for (const block of moved) {
       for (const step of findBlockMoves(block, workingState ?? state, report)) {
-        workingState ??= new State(state.toFile({ serial: 0, lineage: "" }));
+        workingState ??= new MutableState(state.toFile({ serial: 0, lineage: "" }));
         moveInstance(workingState, moves, step);
         changed = true;
       }
@@ -79,10 +84,10 @@ export function applyMovedBlocks(
  * All other instances keep their addresses.
  */
 export function applySelectedMoves(
-  state: State,
-  moves: Moves,
+  state: MutableState,
+  moves: MovedInstancesByAddress,
   isSelected: (move: MovedInstance) => boolean,
-): MovedState {
+): StateAfterMoves {
   const byOrigin = new Map(
     [...moves].map(([to, move]) => [instanceAddress(move.from.resource, move.from.key), { to, move }]),
   );
@@ -92,7 +97,7 @@ export function applySelectedMoves(
     if (blocking !== undefined) selected.set(blocking.to, blocking.move);
   }
   if (selected.size === 0) return { state, moves: selected };
-  const workingState = new State(state.toFile({ serial: 0, lineage: "" }));
+  const workingState = new MutableState(state.toFile({ serial: 0, lineage: "" }));
   for (const { from } of selected.values()) workingState.remove(from.resource, from.key);
   for (const { from, to } of selected.values())
     workingState.put(to.type, to.name, { ...state.get(from.resource, from.key)!, key: to.key }, to.module);
@@ -104,10 +109,10 @@ export function applySelectedMoves(
  * single instance and the instance with index 0 are treated as the same object.
  */
 export function applyCountMoves(
-  { state, moves }: MovedState,
+  { state, moves }: StateAfterMoves,
   { resources }: Pick<LoadedConfiguration, "resources">,
-): MovedState {
-  let workingState: State | undefined;
+): StateAfterMoves {
+  let workingState: MutableState | undefined;
   const now = new Map(moves);
   for (const [address, { resource }] of resources) {
     for (const from of [address, ...countAddressVariants(address)]) {
@@ -116,7 +121,7 @@ export function applyCountMoves(
         const destination = adjustKeyForCount(resource, key);
         const stays = from === address && destination === key;
         if (stays || (workingState ?? state).objects(address, destination).length > 0) continue;
-        workingState ??= new State(state.toFile({ serial: 0, lineage: "" }));
+        workingState ??= new MutableState(state.toFile({ serial: 0, lineage: "" }));
         const to = { ...splitResourceAddress(address), key: destination };
         moveInstance(workingState, now, { from: { resource: from, key }, to });
       }
@@ -163,7 +168,11 @@ const storedKeys = (resource: StateResource | undefined): ReadonlySet<InstanceKe
   ]);
 
 /** Returns the moves that one block causes in the state, and reports moves whose target address is occupied. */
-function findBlockMoves(block: DeclaredMove, state: State, report: Report): readonly MovedInstance[] {
+function findBlockMoves(
+  block: DeclaredMove,
+  state: MutableState,
+  report: DiagnosticCallback,
+): readonly MovedInstance[] {
   const { from, to, range } = block;
   if (from.resource?.type !== to.resource?.type) {
     report(moveMismatchError(from, to, range));
@@ -253,7 +262,7 @@ function newAddress(
  */
 function renameHostInKey(
   address: InstanceAddress,
-  { from, to }: NonNullable<Moved["hosts"]>,
+  { from, to }: NonNullable<MovedBlock["hosts"]>,
 ): InstanceAddress | undefined {
   const { key } = address;
   const { host, own } = typeof key === "string" ? splitHostKey(key) : {};
@@ -261,10 +270,16 @@ function renameHostInKey(
 }
 
 /** Checks whether a module path starts with the given steps. */
-const startsWithModules = (steps: readonly ModuleStep[], path: readonly ModuleStep[]): boolean =>
-  steps.every(({ name, key }, at) => path[at]?.name === name && path[at]?.key === key);
+const startsWithModules = (
+  steps: readonly ModulePathSegment[],
+  path: readonly ModulePathSegment[],
+): boolean => steps.every(({ name, key }, at) => path[at]?.name === name && path[at]?.key === key);
 
-function moveInstance(state: State, moves: Map<string, MovedInstance>, { from, to }: MovedInstance): void {
+function moveInstance(
+  state: MutableState,
+  moves: Map<string, MovedInstance>,
+  { from, to }: MovedInstance,
+): void {
   for (const object of state.objects(from.resource, from.key)) {
     state.remove(from.resource, from.key, object.deposed);
     state.put(to.type, to.name, { ...object, key: to.key }, to.module);
@@ -275,7 +290,11 @@ function moveInstance(state: State, moves: Map<string, MovedInstance>, { from, t
   moves.set(instanceAddress(resourceAddress(to), to.key), { from: origin, to });
 }
 
-function moveMismatchError(from: Address, to: Address, range: Moved["range"]): Diagnostic {
+function moveMismatchError(
+  from: ResourceOrModuleAddress,
+  to: ResourceOrModuleAddress,
+  range: MovedBlock["range"],
+): Diagnostic {
   if (from.resource === undefined || to.resource === undefined) {
     const detail =
       "One address refers to a module and the other to a resource. Both addresses must refer to modules, to resources or to resource instances.";
@@ -283,7 +302,7 @@ function moveMismatchError(from: Address, to: Address, range: Moved["range"]): D
       range,
     });
   }
-  const text = ({ modules, resource }: Address): string =>
+  const text = ({ modules, resource }: ResourceOrModuleAddress): string =>
     formatAddress({ modules, ...resource!, key: undefined });
   return errorDiagnostic(
     "resource-type-change",
@@ -295,7 +314,7 @@ function moveMismatchError(from: Address, to: Address, range: Moved["range"]): D
   );
 }
 
-const blockedMoveWarning = (from: string, to: string, range: Moved["range"]): Diagnostic =>
+const blockedMoveWarning = (from: string, to: string, range: MovedBlock["range"]): Diagnostic =>
   warningDiagnostic(
     "instance-move-blocked",
     "Cannot move instance",

@@ -6,8 +6,8 @@ import type { Reason } from "../../../revision/decision.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
-import type { Problems } from "../../evaluate/problems.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../../evaluate/without-secrets.ts";
 import { createInstanceReporter } from "../instance-reporter.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
@@ -23,7 +23,7 @@ export async function planDelete(
   loaded: LoadedResource | undefined,
   reason: Reason,
   provider: Provider,
-  problems: Problems,
+  problems: DiagnosticCollector,
   forgets = false,
 ): Promise<PlannedInstance | undefined> {
   const { subject, resource, key, type, object } = refreshed;
@@ -69,7 +69,7 @@ export async function planDelete(
  *
  * @param outcome the word for the change in the message: "destroyed" or "replaced"
  */
-export const destroyPreventedError = (subject: InstanceSubject, outcome: string): Diagnostic =>
+export const destroyPreventedError = (subject: InstanceIdentity, outcome: string): Diagnostic =>
   errorDiagnostic(
     "destroy-prevented",
     "Instance cannot be destroyed",

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Differences, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import type { Endpoint } from "../../../host/login/index.ts";
+import type { SshEndpoint } from "../../../host/login/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { valuesEqual } from "../../../values/equal.ts";
@@ -15,29 +15,29 @@ import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import type { LoadedConfiguration, LoadedResource, LoadedType } from "../../evaluate/load.ts";
-import type { Problems } from "../../evaluate/problems.ts";
-import { getInstanceSubject, type InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration, LoadedResource, ResourceTypeInfo } from "../../evaluate/load.ts";
+import type { DiagnosticCollector } from "../../evaluate/problems.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../../evaluate/without-secrets.ts";
 import { type EventSink, now } from "../../event.ts";
 import { getEventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
-import { createHostLimiter, type HostLimiter } from "../host-limiter.ts";
+import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-reporter.ts";
 import type { LoginLookup } from "../logins.ts";
 import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
-import type { Imports } from "./imports.ts";
+import type { ImportTargetsByAddress } from "./imports.ts";
 import { previousEndpoint } from "./moved-host.ts";
 
 /** A stored instance together with the result of reading it from its host. */
 export interface RefreshedInstance {
-  readonly subject: InstanceSubject;
+  readonly subject: InstanceIdentity;
   /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
-  readonly type: LoadedType;
+  readonly type: ResourceTypeInfo;
   readonly stored: StateInstance;
   /** The object from the state, upgraded to the current schema. Like all objects in this type, it is unmarked. */
   readonly before: Value;
@@ -49,7 +49,7 @@ export interface RefreshedInstance {
   /** The sensitive paths of the stored object. */
   readonly marks: readonly MarkedPath[];
   /** The endpoint at which the object was created, if the host's configured address has changed since then. */
-  readonly movedFrom: Endpoint | undefined;
+  readonly movedFrom: SshEndpoint | undefined;
   /**
    * Whether the values come from the state because the refresh was skipped or the host did not respond. It is false for
    * handlers, which have nothing to refresh.
@@ -80,10 +80,10 @@ export interface RefreshOptions {
   /** The stored resources to refresh, indexed by address. */
   readonly resources: ReadonlyMap<string, StateResource>;
   /** Checks whether an instance should be read from its host. All other instances keep their stored objects (rule C12). */
-  readonly reads: (resource: string, subject: InstanceSubject) => boolean;
+  readonly reads: (resource: string, subject: InstanceIdentity) => boolean;
   readonly logins: LoginLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
-  readonly imports?: Imports;
+  readonly imports?: ImportTargetsByAddress;
   /**
    * Whether all instances are being destroyed. If so, each object is read at the address where it was created, even if
    * the host's configured address has changed.
@@ -91,7 +91,7 @@ export interface RefreshOptions {
   readonly ends?: boolean;
   readonly events: EventSink;
   /** The host concurrency limiter. Refreshes that share it send their queries for a host together. */
-  readonly window?: HostLimiter;
+  readonly window?: HostConcurrencyLimiter;
   /**
    * Deduplicates equal `ssh` blocks to save memory. Pass the planner's interner so that both phases share the same
    * copies.
@@ -100,7 +100,10 @@ export interface RefreshOptions {
 }
 
 /** Refreshes all stored instances and returns them indexed by resource address and instance key. */
-export async function refresh(options: RefreshOptions, problems: Problems): Promise<RefreshedInstances> {
+export async function refresh(
+  options: RefreshOptions,
+  problems: DiagnosticCollector,
+): Promise<RefreshedInstances> {
   const refreshed = new Map<string, Map<InstanceKey, RefreshedInstance>>();
   for (const instance of await refreshEach(options, ({ instances }) => instances.values(), problems)) {
     const resource = refreshed.get(instance.resource) ?? new Map<InstanceKey, RefreshedInstance>();
@@ -112,14 +115,14 @@ export async function refresh(options: RefreshOptions, problems: Problems): Prom
 /** Refreshes the deposed objects that are still waiting to be deleted. */
 export const refreshDeposed = (
   options: RefreshOptions,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<readonly RefreshedInstance[]> =>
   refreshEach(options, ({ deposed }) => deposed?.values() ?? [], problems);
 
 async function refreshEach(
   options: RefreshOptions,
   objectsOf: (resource: StateResource) => Iterable<StateInstance>,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<readonly RefreshedInstance[]> {
   const { window = createHostLimiter(), share = createValueInterner() } = options;
   const reads: Promise<RefreshedInstance | undefined>[] = [];
@@ -145,10 +148,10 @@ async function refreshEach(
 function loadStoredInstance(
   { loaded, provider, logins, imports, ends = false }: RefreshOptions,
   address: string,
-  type: LoadedType,
+  type: ResourceTypeInfo,
   stored: StateInstance,
   share: ValueInterner,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): RefreshedInstance | undefined {
   const subject = getInstanceSubject(loaded.resources.get(address)?.resource, address, stored.key);
   const upgraded = provider.upgradeState(type.name, stored.schemaVersion, stored.attributes);
@@ -205,7 +208,7 @@ function storedMarks(sensitive: readonly MarkedPath[], text: string): readonly M
 async function readInstance(
   { provider, events }: RefreshOptions,
   unread: RefreshedInstance,
-  problems: Problems,
+  problems: DiagnosticCollector,
 ): Promise<RefreshedInstance | undefined> {
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
@@ -253,7 +256,7 @@ async function readInstance(
  * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute. An unreachable host is
  * then reported only once (rule C12).
  */
-function attributeToHost(diagnostic: Diagnostic, subject: InstanceSubject): Diagnostic {
+function attributeToHost(diagnostic: Diagnostic, subject: InstanceIdentity): Diagnostic {
   const { host, ...instance } = instanceLocation(subject);
   if (diagnostic.attribute !== undefined || host === undefined) return { ...instance, ...diagnostic };
   return { host, ...diagnostic };
@@ -261,7 +264,7 @@ function attributeToHost(diagnostic: Diagnostic, subject: InstanceSubject): Diag
 
 const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
-const importNotFoundError = ({ address }: InstanceSubject, id: string): Diagnostic =>
+const importNotFoundError = ({ address }: InstanceIdentity, id: string): Diagnostic =>
   errorDiagnostic(
     "import-object-not-found",
     "Cannot import non-existent object",

@@ -4,7 +4,7 @@
 import type { Reason } from "../../../revision/decision.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
 
 /**
  * Determines whether an instance is deleted because its host was removed from the circuit or because its `for_each` key
@@ -14,7 +14,7 @@ import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
  */
 export function instanceRemovalReason(
   loaded: LoadedConfiguration,
-  subject: InstanceSubject,
+  subject: InstanceIdentity,
   hasOthersOnHost: boolean,
 ): Reason {
   const { circuit, host, ownKey } = subject;

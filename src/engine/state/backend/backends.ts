@@ -1,20 +1,20 @@
 /** @module The remote backend types that the embedded engine supports. */
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { createHttpBackend } from "./http-server.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
 import { createPgBackend } from "./pg-server.ts";
 import { parsePgSettings, pgSpec } from "./pg-settings.ts";
-import type { BackendSpec, Settings } from "./settings.ts";
+import type { BackendSettingsSchema, BackendSettingValues } from "./settings.ts";
 
 /** A type of remote backend: its settings and a factory for its instances. */
 export interface BackendType {
-  readonly spec: BackendSpec;
+  readonly spec: BackendSettingsSchema;
   /** Creates the backend without connecting to it. Reports invalid settings and returns undefined for them. */
   readonly backend: (
-    settings: Settings,
+    settings: BackendSettingValues,
     environment: NodeJS.ProcessEnv,
-    report: Report,
+    report: DiagnosticCallback,
   ) => StateBackend | undefined;
 }
 

@@ -4,17 +4,26 @@
  */
 
 import { existsSync } from "node:fs";
-import type { Backend, Configuration } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { BackendBlock, Configuration } from "../../../compiler/index.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
-import { type Access, checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
+import {
+  checkConfiguredPath,
+  type FileAccessMode,
+  isCheckoutUntrusted,
+} from "../../../platform/files/boundary.ts";
 import { defaultStatePath, fileBackend } from "../file-backend.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
 import { remoteBackends } from "./backends.ts";
-import { type BackendRecord, readRecord } from "./record.ts";
-import { type BackendSpec, readBlockSettings, type Settings, withEnvironment } from "./settings.ts";
+import { readRecord, type SavedBackendConfig } from "./record.ts";
+import {
+  type BackendSettingsSchema,
+  type BackendSettingValues,
+  readBlockSettings,
+  withEnvironment,
+} from "./settings.ts";
 
 export type BackendResolution =
   | { readonly usable: StateBackend; readonly problems?: undefined }
@@ -23,11 +32,11 @@ export type BackendResolution =
 /** The backend type and the settings that a configuration's `backend` block declares. */
 export interface BackendDeclaration {
   readonly type: string;
-  readonly block: Settings;
+  readonly block: BackendSettingValues;
 }
 
 /** The settings of OpenTofu's `local` backend, without those for workspaces. */
-const localSpec: BackendSpec = { path: { type: { kind: "string" } } };
+const localSpec: BackendSettingsSchema = { path: { type: { kind: "string" } } };
 
 /** Returns the configured backend, or errors if its settings are invalid or differ from those that `init` recorded. */
 export async function resolveConfiguredBackend(
@@ -35,7 +44,7 @@ export async function resolveConfiguredBackend(
   environment: NodeJS.ProcessEnv,
 ): Promise<BackendResolution> {
   const problems: Diagnostic[] = [];
-  const report: Report = (diagnostic) => problems.push(diagnostic);
+  const report: DiagnosticCallback = (diagnostic) => problems.push(diagnostic);
   const { record, problem } = await readRecord();
   if (problem !== undefined) return { problems: [problem] };
   const { backend, incomplete } = configuration;
@@ -54,7 +63,10 @@ export async function resolveConfiguredBackend(
 }
 
 /** Reads the type and settings of a `backend` block. A missing block means the `local` backend. */
-export function readBackendDeclaration(backend: Backend | undefined, report: Report): BackendDeclaration {
+export function readBackendDeclaration(
+  backend: BackendBlock | undefined,
+  report: DiagnosticCallback,
+): BackendDeclaration {
   if (backend === undefined) return { type: "local", block: {} };
   const spec = remoteBackends.get(backend.type)?.spec ?? localSpec;
   return { type: backend.type, block: readBlockSettings(backend, spec, report) };
@@ -67,15 +79,15 @@ export function readBackendDeclaration(backend: Backend | undefined, report: Rep
  */
 export function createBackend(
   { type, block }: BackendDeclaration,
-  overrides: Settings,
+  overrides: BackendSettingValues,
   environment: NodeJS.ProcessEnv,
-  report: Report,
+  report: DiagnosticCallback,
 ): StateBackend | undefined {
   const backend = remoteBackends.get(type);
   if (backend === undefined) return localBackend(String(block.path ?? defaultStatePath));
   if (isCheckoutUntrusted()) return createFailingBackend(untrustedBackendError);
   let isValid = true;
-  const trackErrors: Report = (diagnostic) => {
+  const trackErrors: DiagnosticCallback = (diagnostic) => {
     isValid = false;
     report(diagnostic);
   };
@@ -99,7 +111,7 @@ function localBackend(path: string): StateBackend {
   return problem === undefined ? backend : { ...backend, lock: async () => ({ problem }) };
 }
 
-function checkStatePath(path: string, access: Access): Diagnostic | undefined {
+function checkStatePath(path: string, access: FileAccessMode): Diagnostic | undefined {
   try {
     checkConfiguredPath(path, access);
     return undefined;
@@ -130,7 +142,7 @@ export type BackendChange = "new" | "other";
 
 /** Compares the declared backend with the one that `init` recorded. Returns undefined if they match. */
 export function detectBackendChange(
-  record: BackendRecord | undefined,
+  record: SavedBackendConfig | undefined,
   { type, block }: BackendDeclaration,
 ): BackendChange | undefined {
   // A local state file can be used without running `init`.
@@ -138,10 +150,10 @@ export function detectBackendChange(
   return record.type === type && areSettingsEqual(record.block, block) ? undefined : "other";
 }
 
-export const areSettingsEqual = (a: Settings, b: Settings): boolean =>
+export const areSettingsEqual = (a: BackendSettingValues, b: BackendSettingValues): boolean =>
   serializeSorted(a) === serializeSorted(b);
 
-const serializeSorted = (settings: Settings): string =>
+const serializeSorted = (settings: BackendSettingValues): string =>
   JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 const initRequiredError = (change: BackendChange, { type }: BackendDeclaration): Diagnostic =>

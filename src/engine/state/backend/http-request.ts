@@ -6,7 +6,7 @@ import { type ClientRequest, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
 import { describeConnectionError } from "./connection-problem.ts";
-import { basicAuthHeader, type HttpTransport } from "./http-settings.ts";
+import { basicAuthHeader, type HttpConnectionOptions } from "./http-settings.ts";
 
 export interface HttpRequest {
   /** The HTTP method. Any method except `GET` may carry the state, so it is never redirected to another origin. */
@@ -37,7 +37,10 @@ const maxRetryAfterSeconds = 60;
  *
  * @throws Error if no response arrives. Its message is a clause such as `the server refused the connection`.
  */
-export async function sendRequest(request: HttpRequest, transport: HttpTransport): Promise<HttpResponse> {
+export async function sendRequest(
+  request: HttpRequest,
+  transport: HttpConnectionOptions,
+): Promise<HttpResponse> {
   const deadline = Date.now() + transport.total;
   for (let failures = 0; ; failures += 1) {
     let wait = Math.min(transport.retryWait.shortest * 2 ** failures, transport.retryWait.longest);
@@ -78,7 +81,7 @@ export function parseRetryAfter({ headers }: Pick<HttpResponse, "headers">): num
  */
 async function sendWithRedirects(
   request: HttpRequest,
-  transport: HttpTransport,
+  transport: HttpConnectionOptions,
   deadline: number,
 ): Promise<HttpResponse> {
   let { url } = request;
@@ -106,14 +109,14 @@ async function sendWithRedirects(
 }
 
 /** Removes the configured headers and the client certificate if a redirect leads to another origin. */
-const withoutSecrets = (transport: HttpTransport, from: URL, to: URL): HttpTransport =>
+const withoutSecrets = (transport: HttpConnectionOptions, from: URL, to: URL): HttpConnectionOptions =>
   from.origin === to.origin
     ? transport
     : { ...transport, headers: {}, certificate: undefined, privateKey: undefined };
 
 function sendOnce(
   { method, url, headers, body }: HttpRequest,
-  transport: HttpTransport,
+  transport: HttpConnectionOptions,
   deadline: number,
 ): Promise<HttpResponse> {
   const { timeout } = transport;
@@ -171,7 +174,7 @@ function sendOnce(
   });
 }
 
-const hasAuthorizationHeader = ({ headers }: HttpTransport): boolean =>
+const hasAuthorizationHeader = ({ headers }: HttpConnectionOptions): boolean =>
   Object.keys(headers).some((name) => /^authorization$/i.test(name));
 
 /**

@@ -10,7 +10,7 @@ import { BackendError, requestFailures, type StateBackend } from "../state-backe
 import { insecureConnectionWarning } from "./connection-problem.ts";
 import { type HttpRequest, type HttpResponse, parseRetryAfter, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
-import { createRemoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
+import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
 export const createHttpBackend = (settings: HttpSettings): StateBackend =>
   createRemoteBackend("http", settings.address.href, createHttpServer(settings));
@@ -54,7 +54,7 @@ function createHttpServer(settings: HttpSettings): StateServer {
       if (![200, 201, 204].includes(response.status))
         throw httpStatusError(requestFailures.write, address, response);
     },
-    async lock(info): Promise<ServerLock> {
+    async lock(info): Promise<RemoteLockResult> {
       if (lock === undefined) return { release: async () => undefined };
       const request = {
         method: lock.method,

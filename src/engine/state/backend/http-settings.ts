@@ -3,13 +3,13 @@
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { boolType, mapOf, numberType, stringType } from "../../../values/type.ts";
 import { type HttpCertificates, validateCertificates } from "./http-certificates.ts";
-import { type BackendSpec, getStringSetting, type Settings } from "./settings.ts";
+import { type BackendSettingsSchema, type BackendSettingValues, getStringSetting } from "./settings.ts";
 
-export const httpSpec: BackendSpec = {
+export const httpSpec: BackendSettingsSchema = {
   address: { type: stringType, variable: "TF_HTTP_ADDRESS" },
   update_method: { type: stringType, variable: "TF_HTTP_UPDATE_METHOD" },
   lock_address: { type: stringType, variable: "TF_HTTP_LOCK_ADDRESS" },
@@ -29,7 +29,7 @@ export const httpSpec: BackendSpec = {
 };
 
 /** The connection options that apply to every request of an `http` backend. */
-export interface HttpTransport extends HttpCertificates {
+export interface HttpConnectionOptions extends HttpCertificates {
   /** The configured headers, including basic authentication if `username` is set. */
   readonly headers: Readonly<Record<string, string>>;
   readonly skipCertVerification: boolean;
@@ -48,7 +48,7 @@ export interface HttpSettings {
   readonly updateMethod: string;
   readonly lock: { readonly address: URL; readonly method: string } | undefined;
   readonly unlock: { readonly address: URL; readonly method: string } | undefined;
-  readonly transport: HttpTransport;
+  readonly transport: HttpConnectionOptions;
 }
 
 /** The idle timeout and the overall time limit of a request, in milliseconds. OpenTofu has no such limits. */
@@ -56,7 +56,10 @@ const timeout = 60_000;
 const total = 10 * 60_000;
 
 /** Validates the settings of the `http` backend and applies defaults. Returns undefined after reporting any errors. */
-export function parseHttpSettings(settings: Settings, report: Report): HttpSettings | undefined {
+export function parseHttpSettings(
+  settings: BackendSettingValues,
+  report: DiagnosticCallback,
+): HttpSettings | undefined {
   const problems: Diagnostic[] = [];
   const reportInvalid = (detail: string): void => {
     problems.push(
@@ -105,7 +108,10 @@ function isDecodable(text: string): boolean {
   }
 }
 
-function parseTransport(settings: Settings, reportInvalid: (detail: string) => void): HttpTransport {
+function parseTransport(
+  settings: BackendSettingValues,
+  reportInvalid: (detail: string) => void,
+): HttpConnectionOptions {
   const text = (name: string) => getStringSetting(settings, name);
   const ca = text("client_ca_certificate_pem");
   const [certificate, privateKey] = [text("client_certificate_pem"), text("client_private_key_pem")];
@@ -135,7 +141,7 @@ function parseTransport(settings: Settings, reportInvalid: (detail: string) => v
 }
 
 function parseHeaders(
-  settings: Settings,
+  settings: BackendSettingValues,
   reportInvalid: (detail: string) => void,
 ): Readonly<Record<string, string>> {
   const configured = Object.entries((settings.headers ?? {}) as Readonly<Record<string, string>>);

@@ -16,7 +16,7 @@ import { peekState } from "../peek.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
 import { createHttpBackend } from "./http-server.ts";
 import { parseHttpSettings } from "./http-settings.ts";
-import type { Settings } from "./settings.ts";
+import type { BackendSettingValues } from "./settings.ts";
 
 let server: HttpStateServer;
 let folder: string;
@@ -33,7 +33,7 @@ afterEach(async () => {
 });
 
 /** Creates a backend for the test server that retries without a delay. */
-function backend(more: Settings = {}, timeout = 5000): StateBackend {
+function backend(more: BackendSettingValues = {}, timeout = 5000): StateBackend {
   const { address } = server;
   const locks = { lock_address: address, unlock_address: address };
   const settings = parseHttpSettings({ address, ...locks, retry_wait_min: 0, ...more }, (problem) => {

@@ -4,7 +4,7 @@
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
@@ -26,8 +26,13 @@ import {
   detectBackendChange,
   readBackendDeclaration,
 } from "./configured-backend.ts";
-import { type BackendRecord, readRecord, writeRecord } from "./record.ts";
-import { type BackendSpec, parseStringSettings, readBodySettings, type Settings } from "./settings.ts";
+import { readRecord, type SavedBackendConfig, writeRecord } from "./record.ts";
+import {
+  type BackendSettingsSchema,
+  type BackendSettingValues,
+  parseStringSettings,
+  readBodySettings,
+} from "./settings.ts";
 import { checkStateRestrictions } from "./state-restrictions.ts";
 
 export interface InitBackendOptions {
@@ -57,7 +62,7 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
   const restriction = checkStateRestrictions(configuration, environment);
   if (restriction !== undefined) return { diagnostics: [restriction] };
   const problems: Diagnostic[] = [];
-  const report: Report = (diagnostic) => problems.push(diagnostic);
+  const report: DiagnosticCallback = (diagnostic) => problems.push(diagnostic);
   const read = elsewhere === "leave" ? { record: undefined } : await readRecord();
   if (read.problem !== undefined) return { diagnostics: [read.problem] };
   const { record } = read;
@@ -88,9 +93,9 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
 async function parseBackendConfigOptions(
   given: readonly string[],
   { type }: BackendDeclaration,
-  record: BackendRecord | undefined,
-  report: Report,
-): Promise<Settings> {
+  record: SavedBackendConfig | undefined,
+  report: DiagnosticCallback,
+): Promise<BackendSettingValues> {
   if (given.length === 0) return record?.type === type ? record.given : {};
   const spec = remoteBackends.get(type)?.spec;
   if (spec === undefined) {
@@ -103,7 +108,7 @@ async function parseBackendConfigOptions(
     );
     return {};
   }
-  let settings: Settings = {};
+  let settings: BackendSettingValues = {};
   for (const text of given) {
     const [, name, value] = /^([A-Za-z_]\w*)=(.*)$/s.exec(text) ?? [];
     settings =
@@ -117,9 +122,9 @@ async function parseBackendConfigOptions(
 async function readSettingsFile(
   path: string,
   type: string,
-  spec: BackendSpec,
-  report: Report,
-): Promise<Settings> {
+  spec: BackendSettingsSchema,
+  report: DiagnosticCallback,
+): Promise<BackendSettingValues> {
   try {
     const { body, diagnostics } = parseFile(
       new SourceFile(path, readRegularSync(path, { pipes: true }).toString("utf8"), 0, "values"),

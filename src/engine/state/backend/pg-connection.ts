@@ -8,11 +8,11 @@
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import type { ConnectionOptions } from "node:tls";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 
-export interface PgConnection {
+export interface PgConnectionParameters {
   /** A host name, an IP address, or the directory of a Unix socket. */
   readonly host: string;
   readonly port: number;
@@ -56,8 +56,8 @@ const connectionParameters = new Set([
 export function parsePgConnection(
   text: string,
   environment: NodeJS.ProcessEnv,
-  report: Report,
-): PgConnection | undefined {
+  report: DiagnosticCallback,
+): PgConnectionParameters | undefined {
   const reportInvalid = (detail: string): undefined => {
     report(errorDiagnostic("invalid-backend-configuration", 'Invalid "pg" backend configuration', detail));
     return undefined;
@@ -137,7 +137,7 @@ function sslOptions(
   host: string,
   parameter: (name: string) => string | undefined,
   reportInvalid: (detail: string) => undefined,
-): PgConnection["ssl"] | undefined {
+): PgConnectionParameters["ssl"] | undefined {
   const mode = parameter("sslmode") ?? "require";
   if (mode === "disable" || host.startsWith("/")) return false;
   if (!/^(?:require|verify-ca|verify-full)$/.test(mode))

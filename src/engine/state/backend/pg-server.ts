@@ -11,7 +11,7 @@ import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName, prepareTable } from "./pg-table.ts";
-import { createRemoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
+import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
 /** The only workspace that the embedded engine supports. */
 const workspace = "default";
@@ -63,7 +63,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
     await query(statement, [workspace, text], requestFailures.write);
   }
 
-  async function lock(): Promise<ServerLock> {
+  async function lock(): Promise<RemoteLockResult> {
     const title = requestFailures.lock;
     await prepareTable(session, settings, title);
     const locking = `SELECT id, pg_try_advisory_lock(id) AS own, pg_try_advisory_lock($1) AS creation FROM ${table} WHERE name = $2`;
@@ -81,7 +81,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
     return held(row.own === true ? creation : id);
   }
 
-  function taken(id: string): ServerLock {
+  function taken(id: string): RemoteLockResult {
     session.isLocked = true;
     return {
       async release() {
@@ -91,7 +91,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
     };
   }
 
-  async function held(id: string): Promise<ServerLock> {
+  async function held(id: string): Promise<RemoteLockResult> {
     return { held: describeLockHolder(await findLockHolder(session, id), name) };
   }
 

@@ -2,12 +2,12 @@
  * @module The settings of the `pg` backend, with the same names, defaults and environment variables as in OpenTofu.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { boolType, stringType } from "../../../values/type.ts";
-import { type PgConnection, parsePgConnection } from "./pg-connection.ts";
-import { type BackendSpec, getStringSetting, type Settings } from "./settings.ts";
+import { type PgConnectionParameters, parsePgConnection } from "./pg-connection.ts";
+import { type BackendSettingsSchema, type BackendSettingValues, getStringSetting } from "./settings.ts";
 
-export const pgSpec: BackendSpec = {
+export const pgSpec: BackendSettingsSchema = {
   conn_str: { type: stringType, variable: "PG_CONN_STR" },
   schema_name: { type: stringType, variable: "PG_SCHEMA_NAME" },
   table_name: { type: stringType, variable: "PG_TABLE_NAME" },
@@ -18,7 +18,7 @@ export const pgSpec: BackendSpec = {
 };
 
 export interface PgSettings {
-  readonly connection: PgConnection;
+  readonly connection: PgConnectionParameters;
   readonly schema: string;
   readonly table: string;
   readonly index: string;
@@ -28,9 +28,9 @@ export interface PgSettings {
 
 /** Validates the settings of the `pg` backend and applies defaults. Returns undefined after reporting an error. */
 export function parsePgSettings(
-  settings: Settings,
+  settings: BackendSettingValues,
   environment: NodeJS.ProcessEnv,
-  report: Report,
+  report: DiagnosticCallback,
 ): PgSettings | undefined {
   const text = (name: string, defaultValue: string) => getStringSetting(settings, name) ?? defaultValue;
   const connection = parsePgConnection(text("conn_str", ""), environment, report);

@@ -8,28 +8,28 @@ import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { rmSync } from "../../../platform/files/write.ts";
 import { readTextIfExists } from "../state-file-text.ts";
-import type { Settings } from "./settings.ts";
+import type { BackendSettingValues } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";
 
 /** The backend configuration that `init` last recorded. */
-export interface BackendRecord {
+export interface SavedBackendConfig {
   readonly type: string;
   /** The settings from the `backend` block. */
-  readonly block: Settings;
+  readonly block: BackendSettingValues;
   /** The settings from `-backend-config` options. */
-  readonly given: Settings;
+  readonly given: BackendSettingValues;
 }
 
 const path = `${localDirectory}/backend.json`;
 
 const version = 1;
 
-export type ReadRecordResult =
-  | { readonly record: BackendRecord | undefined; readonly problem?: undefined }
+export type ReadBackendConfigResult =
+  | { readonly record: SavedBackendConfig | undefined; readonly problem?: undefined }
   | { readonly record?: undefined; readonly problem: Diagnostic };
 
 /** Reads the recorded backend configuration. The record is undefined if the file does not exist. */
-export async function readRecord(): Promise<ReadRecordResult> {
+export async function readRecord(): Promise<ReadBackendConfigResult> {
   try {
     const text = await readTextIfExists(path);
     if (text === undefined) return { record: undefined };
@@ -46,7 +46,7 @@ export async function readRecord(): Promise<ReadRecordResult> {
 }
 
 /** Saves the backend configuration. Pass undefined for a local state, which deletes any existing record. */
-export async function writeRecord(record: BackendRecord | undefined): Promise<readonly Diagnostic[]> {
+export async function writeRecord(record: SavedBackendConfig | undefined): Promise<readonly Diagnostic[]> {
   try {
     if (record === undefined) rmSync(path, { force: true });
     else {

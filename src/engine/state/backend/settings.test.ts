@@ -5,7 +5,12 @@ import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
 import { parsePgConnection } from "./pg-connection.ts";
 import { computeCreationLockId, fnv1 } from "./pg-server.ts";
-import { parseStringSettings, readBlockSettings, type Settings, withEnvironment } from "./settings.ts";
+import {
+  type BackendSettingValues,
+  parseStringSettings,
+  readBlockSettings,
+  withEnvironment,
+} from "./settings.ts";
 
 /** Parses the body of an `http` backend block and returns its settings and error messages. */
 function read(text: string) {
@@ -17,7 +22,7 @@ function read(text: string) {
   return { settings, messages };
 }
 
-function http(settings: Settings) {
+function http(settings: BackendSettingValues) {
   const messages: string[] = [];
   return { parsed: parseHttpSettings(settings, ({ detail }) => messages.push(detail)), messages };
 }
@@ -53,7 +58,7 @@ test("prefers -backend-config to the block, and the block to the environment", (
   });
 });
 
-test.each<[Settings, RegExp]>([
+test.each<[BackendSettingValues, RegExp]>([
   [{}, /"address" is required.*TF_HTTP_ADDRESS/],
   [{ address: "ftp://a" }, /begins with http:\/\/ or https:\/\//],
   [{ address: "http://u%zz:p@a" }, /credentials in "address" contain a %/],

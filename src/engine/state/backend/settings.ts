@@ -3,14 +3,14 @@
  * overrides environment variables.
  */
 
-import type { Backend } from "../../../compiler/index.ts";
-import type { Report } from "../../../diagnostics/diagnostic.ts";
+import type { BackendBlock } from "../../../compiler/index.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { didYouMean } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Body } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { type Plain, toPlain } from "../../../values/plain.ts";
@@ -18,40 +18,44 @@ import type { Type } from "../../../values/type.ts";
 import { isNull, stringValue, type Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 
-export interface SettingSpec {
+export interface BackendSettingSpec {
   readonly type: Type;
   /** The environment variable that supplies the value if the setting is not configured. */
   readonly variable?: string;
 }
 
 /** The settings that a backend type accepts, keyed by name. */
-export type BackendSpec = Readonly<Record<string, SettingSpec>>;
+export type BackendSettingsSchema = Readonly<Record<string, BackendSettingSpec>>;
 
 /** The values of a backend's settings, keyed by name. Unset settings are omitted. */
-export type Settings = Readonly<Record<string, Plain>>;
+export type BackendSettingValues = Readonly<Record<string, Plain>>;
 
 /** Returns the value of a string setting, or undefined if it is unset or empty. */
-export const getStringSetting = (settings: Settings, name: string): string | undefined =>
+export const getStringSetting = (settings: BackendSettingValues, name: string): string | undefined =>
   (settings[name] as string | undefined) || undefined;
 
 /** Evaluates the settings in a `backend` block. */
-export function readBlockSettings({ type, body }: Backend, spec: BackendSpec, report: Report): Settings {
+export function readBlockSettings(
+  { type, body }: BackendBlock,
+  spec: BackendSettingsSchema,
+  report: DiagnosticCallback,
+): BackendSettingValues {
   return readBodySettings(body, { type, spec, scope: createScope({}) }, report);
 }
 
-interface SettingsContext {
+interface BackendSettingsContext {
   readonly type: string;
-  readonly spec: BackendSpec;
+  readonly spec: BackendSettingsSchema;
   /** An empty scope, because backend settings are needed before any variable can be evaluated. */
   readonly scope: Scope;
 }
 
 /** Evaluates the settings in an HCL body. Invalid settings are reported and omitted. */
 export function readBodySettings(
-  body: Body,
-  { type, spec, scope }: SettingsContext,
-  report: Report,
-): Settings {
+  body: HclBody,
+  { type, spec, scope }: BackendSettingsContext,
+  report: DiagnosticCallback,
+): BackendSettingValues {
   const settings: Record<string, Plain> = {};
   for (const item of body.items) {
     const name = item.kind === "block" ? item.type : item.name;
@@ -99,9 +103,9 @@ export function readBodySettings(
 /** Converts the name and value pairs of `-backend-config=NAME=VALUE` options to typed settings. */
 export function parseStringSettings(
   texts: Iterable<readonly [name: string, text: string]>,
-  { type, spec }: Omit<SettingsContext, "scope">,
-  report: Report,
-): Settings {
+  { type, spec }: Omit<BackendSettingsContext, "scope">,
+  report: DiagnosticCallback,
+): BackendSettingValues {
   const settings: Record<string, Plain> = {};
   for (const [name, text] of texts) {
     const known = findSettingSpec(spec, name);
@@ -120,11 +124,11 @@ export function parseStringSettings(
 
 /** Returns the settings with unset values filled in from environment variables. */
 export function withEnvironment(
-  settings: Settings,
-  spec: BackendSpec,
+  settings: BackendSettingValues,
+  spec: BackendSettingsSchema,
   environment: NodeJS.ProcessEnv,
-  report: Report,
-): Settings {
+  report: DiagnosticCallback,
+): BackendSettingValues {
   const filled: Record<string, Plain> = { ...settings };
   for (const [name, { type, variable }] of Object.entries(spec)) {
     const text = variable === undefined ? undefined : environment[variable];
@@ -141,7 +145,7 @@ export function withEnvironment(
 
 function convertSetting(
   value: Value,
-  { type }: SettingSpec,
+  { type }: BackendSettingSpec,
   reportInvalid: (detail: string) => void,
 ): Plain | undefined {
   const converted = convert(unmarkDeep(value).value, type);
@@ -159,8 +163,8 @@ const typeDescriptions: Readonly<Partial<Record<Type["kind"], string>>> = {
   map: "a map of strings, set in the backend block or in a -backend-config file",
 };
 
-const findSettingSpec = (spec: BackendSpec, name: string): SettingSpec | undefined =>
+const findSettingSpec = (spec: BackendSettingsSchema, name: string): BackendSettingSpec | undefined =>
   Object.hasOwn(spec, name) ? spec[name] : undefined;
 
-const describeUnknownSetting = (type: string, name: string, spec: BackendSpec): string =>
+const describeUnknownSetting = (type: string, name: string, spec: BackendSettingsSchema): string =>
   `The backend ${quoted(type)} has no setting ${quoted(name)}.${didYouMean(name, Object.keys(spec))}`;

@@ -10,7 +10,13 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { joinTextParts } from "../encode-text.ts";
-import { forceUnlockFile, type Lock, type LockParameters, type LockResult, lockState } from "../lock.ts";
+import {
+  forceUnlockFile,
+  type LockResult,
+  lockState,
+  type StateFileLock,
+  type StateLockParameters,
+} from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
 import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";
 import { journalPath } from "../store.ts";
@@ -35,7 +41,7 @@ export interface StateServer {
    * Acquires the state lock, or returns a description of its current holder.
    * @throws BackendError
    */
-  lock(info: LockInfo): Promise<ServerLock>;
+  lock(info: LockInfo): Promise<RemoteLockResult>;
   /**
    * Releases a lock that another process left behind. Returns an error diagnostic if that is not possible.
    * @throws BackendError
@@ -45,7 +51,7 @@ export interface StateServer {
   close(): Promise<void>;
 }
 
-export type ServerLock =
+export type RemoteLockResult =
   | { readonly release: () => Promise<void>; readonly held?: undefined }
   | { readonly release?: undefined; readonly held: LockConflict };
 
@@ -112,7 +118,7 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
 async function acquireLocks(
   localPath: string,
   server: StateServer,
-  terms: LockParameters,
+  terms: StateLockParameters,
 ): Promise<LockResult> {
   try {
     makeDirectory(dirname(localPath));
@@ -135,8 +141,8 @@ async function acquireLocks(
 
 async function acquireServerLock(
   server: StateServer,
-  terms: LockParameters,
-  localLock: Lock,
+  terms: StateLockParameters,
+  localLock: StateFileLock,
 ): Promise<LockResult> {
   const info = createLockInfo(terms.operation, server.name);
   const until = Date.now() + terms.timeout;
@@ -158,7 +164,7 @@ async function acquireServerLock(
 async function releaseLocks(
   { name }: StateServer,
   release: () => Promise<void>,
-  localLock: Lock,
+  localLock: StateFileLock,
 ): Promise<readonly Diagnostic[]> {
   try {
     await release();

@@ -29,7 +29,7 @@ import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
 import { StateError } from "../expect-json.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
-import type { State, StateInstance, StateOutput } from "../state.ts";
+import type { MutableState, StateInstance, StateOutput } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { UnfinishedChanges } from "../unfinished-changes.ts";
 import { serializeInstance, serializeOutputs, toSingleLine } from "../write-state.ts";
@@ -38,13 +38,13 @@ import type { JournalEntry } from "./journal-entry.ts";
 const journalVersion = 1;
 
 /** Identifies the version of the state that a journal extends. */
-export interface JournalBase {
+export interface JournalBaseVersion {
   readonly lineage: string;
   readonly serial: number;
   readonly hash: string;
 }
 
-export const headerLine = ({ lineage, serial, hash }: JournalBase): string =>
+export const headerLine = ({ lineage, serial, hash }: JournalBaseVersion): string =>
   line({ journal: { version: journalVersion, lineage, serial, base: hash } });
 
 export const putLine = (resource: ResourceName, instance: StateInstance): string =>
@@ -75,14 +75,14 @@ const line = (content: object): string => `${JSON.stringify(content)}\n`;
 export type ReadJournalResult =
   | {
       readonly kind: "fits";
-      readonly base: JournalBase;
+      readonly base: JournalBaseVersion;
       /** The entries that change the state, in order. */
       readonly entries: readonly JournalEntry[];
       /** The creates and updates that started but never finished. */
       readonly begun: UnfinishedChanges;
     }
   /** The journal was written for a different version of the state, so it cannot be replayed. */
-  | { readonly kind: "misfit"; readonly base: JournalBase }
+  | { readonly kind: "misfit"; readonly base: JournalBaseVersion }
   | {
       readonly kind: "damaged";
       readonly why: string;
@@ -124,7 +124,7 @@ const changesState = ({ kind }: JournalEntry): boolean =>
   kind === "put" || kind === "remove" || kind === "outputs";
 
 /** Replays journal entries on a state. */
-export function applyEntries(state: State, entries: readonly JournalEntry[]): void {
+export function applyEntries(state: MutableState, entries: readonly JournalEntry[]): void {
   for (const entry of entries) {
     if (entry.kind === "put") state.put(entry.type, entry.name, entry.instance, entry.module);
     else if (entry.kind === "remove") state.remove(entry.resource, entry.key, entry.deposed);
@@ -136,14 +136,18 @@ export function applyEntries(state: State, entries: readonly JournalEntry[]): vo
  * Returns the index of the first journal line that has not been merged into the state with the given hash. Returns
  * undefined if the journal was written for a different state.
  */
-function findReplayStart(hash: string, base: JournalBase, lines: readonly string[]): number | undefined {
+function findReplayStart(
+  hash: string,
+  base: JournalBaseVersion,
+  lines: readonly string[],
+): number | undefined {
   const folded = foldedLine(hash).trimEnd();
   const last = lines.lastIndexOf(folded);
   if (last !== -1) return last + 1;
   return base.hash === hash ? 0 : undefined;
 }
 
-function readHeader(text: string): JournalBase | undefined {
+function readHeader(text: string): JournalBaseVersion | undefined {
   const header = (parse(text) as { journal?: Record<string, unknown> } | undefined)?.journal;
   if (header === undefined || header.version !== journalVersion) return undefined;
   const { lineage, serial, base } = header;

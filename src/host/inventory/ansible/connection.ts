@@ -6,27 +6,27 @@ import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { splitShellWords } from "./ini.ts";
 
 /** Converts the value of a variable to login settings, or returns an error phrase such as `must be a string`. */
-type Translate = (value: Plain, location: string) => PlainObject | string;
+type ConnectionVariableConverter = (value: Plain, location: string) => PlainObject | string;
 
 const stringSetting =
-  (setting: string): Translate =>
+  (setting: string): ConnectionVariableConverter =>
   (value) =>
     typeof value === "object" ? "must be a string" : { [setting]: String(value) };
 
 const integerSetting =
-  (setting: string): Translate =>
+  (setting: string): ConnectionVariableConverter =>
   (value) =>
     /^\d+$/.test(String(value)) ? { [setting]: Number(value) } : "must be a whole number";
 
 const booleanSetting =
-  (setting: string, on: Plain = true, off: Plain = false): Translate =>
+  (setting: string, on: Plain = true, off: Plain = false): ConnectionVariableConverter =>
   (value) => {
     if (/^(y|yes|on|1|t|true)$/i.test(String(value))) return { [setting]: on };
     return /^(n|no|off|0|f|false)$/i.test(String(value)) ? { [setting]: off } : "must be true or false";
   };
 
 const pluginSetting =
-  (known: Readonly<Record<string, PlainObject>>): Translate =>
+  (known: Readonly<Record<string, PlainObject>>): ConnectionVariableConverter =>
   (value) => {
     const name = String(value).replace(/^(ansible\.builtin|community\.general)\./, "");
     return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
@@ -37,11 +37,11 @@ const pluginSetting =
  * result as sensitive, so the secret would be exposed.
  */
 const secretSetting =
-  (setting: string): Translate =>
+  (setting: string): ConnectionVariableConverter =>
   () =>
     `is a secret that would appear in plans if it were read from the inventory. Set ${setting} in the circuit's ssh block instead`;
 
-const ignoreOption: Translate = () => ({});
+const ignoreOption: ConnectionVariableConverter = () => ({});
 const hostKeyChecking = booleanSetting("host_key_checking", "strict", "off");
 
 /** The supported SSH options, keyed by ssh(1) flag or lower-case ssh_config(5) keyword. */
@@ -64,7 +64,7 @@ const sshOptions = indexByName([
   ["controlmaster controlpersist controlpath compression loglevel", ignoreOption],
 ]);
 
-const sshArguments: Translate = (value, location) => {
+const sshArguments: ConnectionVariableConverter = (value, location) => {
   const words = splitShellWords(String(value), location).filter((word) => !/^-[Cq]$/.test(word));
   let settings: PlainObject = {};
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
@@ -117,7 +117,9 @@ export const connectionVariables = indexByName([
 ]);
 
 /** Builds a map from rows whose first element is a space-separated list of names. */
-function indexByName(rows: readonly (readonly [string, Translate])[]): ReadonlyMap<string, Translate> {
+function indexByName(
+  rows: readonly (readonly [string, ConnectionVariableConverter])[],
+): ReadonlyMap<string, ConnectionVariableConverter> {
   return new Map(
     rows.flatMap(([names, translate]) => names.split(" ").map((name) => [name, translate] as const)),
   );

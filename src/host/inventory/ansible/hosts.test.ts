@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { capturedInventories, inventoriesFolder } from "../testing/captured-inventories.ts";
-import { type HostOptions, readAnsibleHosts } from "./hosts.ts";
+import { type InventoryConversionOptions, readAnsibleHosts } from "./hosts.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** Writes the files to a new directory and reads the first one as the inventory. */
-function read(files: Readonly<Record<string, string>>, options?: HostOptions) {
+function read(files: Readonly<Record<string, string>>, options?: InventoryConversionOptions) {
   const directory = join(root, String(readdirSync(root).length));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });

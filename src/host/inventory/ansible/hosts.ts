@@ -5,11 +5,11 @@ import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { connectionVariables } from "./connection.ts";
-import type { HostOrGroup, Variables } from "./inventory.ts";
-import { type FileOptions, InventoryFiles } from "./inventory-files.ts";
+import type { HostOrGroup, InventoryVariablesByName } from "./inventory.ts";
+import { type InventoryFileOptions, InventoryFiles } from "./inventory-files.ts";
 import { vaultedProblem } from "./vault.ts";
 
-export interface HostOptions extends FileOptions {
+export interface InventoryConversionOptions extends InventoryFileOptions {
   /** The wildcard patterns for the names of variables to skip. */
   readonly ignore?: readonly string[];
 }
@@ -18,7 +18,7 @@ export interface HostOptions extends FileOptions {
  * The errors for variables that cannot be converted, as `FILE:LINE: NAME reason`. The set removes duplicates across
  * hosts.
  */
-type Problems = Set<string>;
+type VariableConversionErrors = Set<string>;
 
 const maxListedProblems = 20;
 
@@ -31,7 +31,11 @@ const maxListedProblems = 20;
  * @throws InventoryError if the inventory is invalid or empty. An empty inventory is rejected so that a wrong path does
  *   not plan the removal of everything.
  */
-export function readAnsibleHosts(path: string, directory: string, options: HostOptions = {}): PlainObject {
+export function readAnsibleHosts(
+  path: string,
+  directory: string,
+  options: InventoryConversionOptions = {},
+): PlainObject {
   const files = new InventoryFiles(path, directory, options);
   const { inventory } = files;
   if (inventory.hosts.size === 0) throw inventoryErrorAt(path, "the inventory has no hosts");
@@ -41,7 +45,7 @@ export function readAnsibleHosts(path: string, directory: string, options: HostO
         location,
         'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address, set it in ansible_host',
       );
-  const problems: Problems = new Set();
+  const problems: VariableConversionErrors = new Set();
   const hosts = [...inventory.hosts.values()].map((host) => {
     const groups = inventory.listGroups(host);
     const variables = filterUsableVariables(mergeVariables(files, host, groups), options, problems);
@@ -65,7 +69,11 @@ export function readAnsibleHosts(path: string, directory: string, options: HostO
  * Merges the variables of a host in Ansible's order of increasing precedence: inventory groups, `group_vars`, the
  * inventory host and `host_vars`. Values are replaced, not deep-merged.
  */
-function mergeVariables(files: InventoryFiles, host: HostOrGroup, groups: readonly HostOrGroup[]): Variables {
+function mergeVariables(
+  files: InventoryFiles,
+  host: HostOrGroup,
+  groups: readonly HostOrGroup[],
+): InventoryVariablesByName {
   return new Map([
     ...groups
       .flatMap(({ variables }) => [...variables])
@@ -79,11 +87,11 @@ function mergeVariables(files: InventoryFiles, host: HostOrGroup, groups: readon
 }
 
 function filterUsableVariables(
-  variables: Variables,
-  { ignore = [], skipVaulted }: HostOptions,
-  problems: Problems,
-): Variables {
-  const usableVariables: Variables = new Map();
+  variables: InventoryVariablesByName,
+  { ignore = [], skipVaulted }: InventoryConversionOptions,
+  problems: VariableConversionErrors,
+): InventoryVariablesByName {
+  const usableVariables: InventoryVariablesByName = new Map();
   for (const [name, variable] of variables) {
     const { unresolved, location } = variable;
     if (matchesPatterns(ignore, name)) continue;
@@ -97,7 +105,10 @@ function filterUsableVariables(
   return usableVariables;
 }
 
-function convertLoginSettings(variables: Variables, problems: Problems): PlainObject {
+function convertLoginSettings(
+  variables: InventoryVariablesByName,
+  problems: VariableConversionErrors,
+): PlainObject {
   const settings: Record<string, Plain> = {};
   for (const [name, translate] of connectionVariables) {
     const variable = variables.get(name);
@@ -109,7 +120,7 @@ function convertLoginSettings(variables: Variables, problems: Problems): PlainOb
   return settings;
 }
 
-function unconvertibleVariablesError(problems: Problems): InventoryError {
+function unconvertibleVariablesError(problems: VariableConversionErrors): InventoryError {
   const lines = [...problems].slice(0, maxListedProblems);
   if (problems.size > maxListedProblems) lines.push(`and ${problems.size - maxListedProblems} more`);
   return new InventoryError(

@@ -1,6 +1,6 @@
 /** @module Parses inventories in the format of Ansible's `ini` plug-in. */
 import { inventoryErrorAt } from "../inventory-error.ts";
-import { hasJinja, type Inventory, type Variable } from "./inventory.ts";
+import { hasJinja, type Inventory, type InventoryVariable } from "./inventory.ts";
 import { parsePythonLiteral } from "./python-literal.ts";
 
 /**
@@ -45,7 +45,7 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
     );
 }
 
-function parseAssignment(text: string, location: string): [string, Variable] {
+function parseAssignment(text: string, location: string): [string, InventoryVariable] {
   const at = text.indexOf("=");
   if (at < 1) throw inventoryErrorAt(location, "a variable must be written as NAME=VALUE");
   const value = text.slice(at + 1);

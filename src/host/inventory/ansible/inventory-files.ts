@@ -9,7 +9,12 @@ import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
-import { type HostOrGroup, Inventory, type Variable, type Variables } from "./inventory.ts";
+import {
+  type HostOrGroup,
+  Inventory,
+  type InventoryVariable,
+  type InventoryVariablesByName,
+} from "./inventory.ts";
 import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./vault.ts";
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
@@ -24,7 +29,7 @@ const yamlExtensions = ["", ".yml", ".yaml", ".json"];
 const ignored =
   /^\.|^(group_vars|host_vars|vars_plugins)$|(~|\.(pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
 
-export interface FileOptions extends VaultOptions {
+export interface InventoryFileOptions extends VaultOptions {
   /** The directory of the playbooks, which may have its own `group_vars` and `host_vars`. Defaults to `.`. */
   readonly playbookDirectory?: string | undefined;
 }
@@ -40,10 +45,10 @@ export class InventoryFiles {
   /** The directories that are searched for `group_vars` and `host_vars`: the inventory's first, then the playbooks'. */
   readonly #bases: readonly string[];
   /** A cache of parsed variable files, keyed by path without the extension. */
-  readonly #variables = new Map<string, Variables>();
+  readonly #variables = new Map<string, InventoryVariablesByName>();
 
   /** Reads the inventory at `path`. Relative paths are resolved against `directory`. */
-  constructor(path: string, directory: string, { playbookDirectory = ".", ...vault }: FileOptions) {
+  constructor(path: string, directory: string, { playbookDirectory = ".", ...vault }: InventoryFileOptions) {
     this.#directory = directory;
     this.#vault = vault;
     if (!this.#stat(playbookDirectory)?.isDirectory())
@@ -61,7 +66,7 @@ export class InventoryFiles {
   variables(
     folder: "group_vars" | "host_vars",
     members: readonly HostOrGroup[],
-  ): readonly [string, Variable][] {
+  ): readonly [string, InventoryVariable][] {
     const stems = this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
     return stems.flatMap((stem) => {
       const variables = this.#variables.get(stem) ?? this.#readVariables(stem);
@@ -87,7 +92,7 @@ export class InventoryFiles {
     else addIniInventory(this.inventory, text, file);
   }
 
-  #readVariables(stem: string): Variables {
+  #readVariables(stem: string): InventoryVariablesByName {
     const path = yamlExtensions
       .map((extension) => stem + extension)
       .find((one) => this.#stat(one) !== undefined);

@@ -3,7 +3,7 @@ import type { Plain } from "../../../values/plain.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { expandHostPattern } from "./host-pattern.ts";
 
-export interface Variable {
+export interface InventoryVariable {
   readonly value: Plain;
   /** The location of the definition, as `FILE:LINE`. */
   readonly location: string;
@@ -14,14 +14,14 @@ export interface Variable {
   readonly unresolved?: "jinja" | "vault" | undefined;
 }
 
-export type Variables = Map<string, Variable>;
+export type InventoryVariablesByName = Map<string, InventoryVariable>;
 
 /** A host or group in an Ansible inventory. */
 export interface HostOrGroup {
   readonly name: string;
   /** The location where the name first appears, as `FILE:LINE`. */
   readonly location: string;
-  readonly variables: Variables;
+  readonly variables: InventoryVariablesByName;
   /** The groups that directly contain this host or group. */
   readonly parents: Set<HostOrGroup>;
 }
@@ -52,7 +52,7 @@ export class Inventory {
   }
 
   /** Adds hosts to a group. `pattern` is a host name with optional ranges and a port, such as `web[01:20]:2222`. */
-  addHosts(pattern: string, group: HostOrGroup, variables: Variables, location: string): void {
+  addHosts(pattern: string, group: HostOrGroup, variables: InventoryVariablesByName, location: string): void {
     const { names, port } = expandHostPattern(pattern, location);
     for (const name of names) {
       const known = this.hosts.get(name);

@@ -9,7 +9,7 @@ import type { Document, LineCounter, Scalar } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
 import { hasRedundantZeros } from "../../../values/strings.ts";
 import { type InventoryError, inventoryErrorAt } from "../inventory-error.ts";
-import { hasJinja, type Variable, type Variables } from "./inventory.ts";
+import { hasJinja, type InventoryVariable, type InventoryVariablesByName } from "./inventory.ts";
 import { parseInteger } from "./python-literal.ts";
 import { decryptVault } from "./vault.ts";
 
@@ -20,7 +20,7 @@ const yaml = (): typeof import("yaml") => require("yaml");
 const limits = { depth: 100, nodes: 2_000_000 };
 
 /** A YAML node that has not been converted to a value yet. */
-export interface YamlEntry {
+export interface UnconvertedYamlNode {
   readonly node: unknown;
   /** The location of the entry's key, as `FILE:LINE`. */
   readonly location: string;
@@ -29,7 +29,7 @@ export interface YamlEntry {
 
 /** A parsed YAML or JSON file of an inventory. All methods throw `InventoryError` for invalid content. */
 export class YamlFile {
-  readonly root: YamlEntry;
+  readonly root: UnconvertedYamlNode;
   readonly #lines: LineCounter = new (yaml().LineCounter)();
   readonly #document: Document;
   readonly #vaultPassword: string | undefined;
@@ -70,18 +70,18 @@ export class YamlFile {
     );
   }
 
-  isMapping(entry: YamlEntry): boolean {
+  isMapping(entry: UnconvertedYamlNode): boolean {
     return yaml().isMap(this.#resolve(entry));
   }
 
   /** Returns the entries of a mapping, including those from merge keys. A null value is treated as an empty mapping. */
-  entries(entry: YamlEntry): ReadonlyMap<string, YamlEntry> {
+  entries(entry: UnconvertedYamlNode): ReadonlyMap<string, UnconvertedYamlNode> {
     const node = this.#resolve(entry);
     if (!yaml().isMap(node)) {
       if (this.variable(entry).value === null) return new Map();
       throw inventoryErrorAt(entry.location, "expected a mapping (NAME: VALUE)");
     }
-    const entries = new Map<string, YamlEntry>();
+    const entries = new Map<string, UnconvertedYamlNode>();
     for (const { key, value } of node.items) {
       if (!yaml().isScalar(key))
         throw inventoryErrorAt(
@@ -97,12 +97,12 @@ export class YamlFile {
     return entries;
   }
 
-  variables(entry: YamlEntry): Variables {
+  variables(entry: UnconvertedYamlNode): InventoryVariablesByName {
     return new Map([...this.entries(entry)].map(([name, inner]) => [name, this.variable(inner)]));
   }
 
-  variable(entry: YamlEntry): Variable {
-    const reasons = new Set<Variable["unresolved"]>();
+  variable(entry: UnconvertedYamlNode): InventoryVariable {
+    const reasons = new Set<InventoryVariable["unresolved"]>();
     const value = this.#value(entry, reasons, false);
     return { value, location: entry.location, unresolved: reasons.has("vault") ? "vault" : [...reasons][0] };
   }
@@ -111,12 +111,16 @@ export class YamlFile {
    * Converts a node to a value. `inUnsafe` is true below a node with the tag `!unsafe`, where Jinja syntax is plain
    * text.
    */
-  #value(entry: YamlEntry, unresolved: Set<Variable["unresolved"]>, inUnsafe: boolean): Plain {
+  #value(
+    entry: UnconvertedYamlNode,
+    unresolved: Set<InventoryVariable["unresolved"]>,
+    inUnsafe: boolean,
+  ): Plain {
     const node = this.#resolve(entry);
     if (!yaml().isNode(node)) return null;
     const isUnsafe = inUnsafe || node.tag === "!unsafe";
     if (!yaml().isScalar(node)) {
-      const convert = (inner: YamlEntry): Plain => this.#value(inner, unresolved, isUnsafe);
+      const convert = (inner: UnconvertedYamlNode): Plain => this.#value(inner, unresolved, isUnsafe);
       return (
         this.#items(entry)?.map(convert) ??
         Object.fromEntries([...this.entries(entry)].map(([name, inner]) => [name, convert(inner)]))
@@ -130,14 +134,14 @@ export class YamlFile {
     return scalarValue(node);
   }
 
-  #items(entry: YamlEntry): readonly YamlEntry[] | undefined {
+  #items(entry: UnconvertedYamlNode): readonly UnconvertedYamlNode[] | undefined {
     const node = this.#resolve(entry);
     return yaml().isSeq(node)
       ? node.items.map((item) => ({ ...entry, node: item, depth: entry.depth + 1 }))
       : undefined;
   }
 
-  #resolve({ node, location, depth }: YamlEntry): unknown {
+  #resolve({ node, location, depth }: UnconvertedYamlNode): unknown {
     if (depth > limits.depth || ++this.#nodes > limits.nodes)
       throw inventoryErrorAt(location, "YAML aliases are recursive or expand to too many values");
     if (!yaml().isAlias(node)) return node;

@@ -1,7 +1,7 @@
 /** @module Parses inventories in the format of Ansible's `yaml` plug-in. */
 import { inventoryErrorAt } from "../inventory-error.ts";
 import type { HostOrGroup, Inventory } from "./inventory.ts";
-import type { YamlEntry, YamlFile } from "./yaml-file.ts";
+import type { UnconvertedYamlNode, YamlFile } from "./yaml-file.ts";
 
 export const exportAdvice =
   'Export the hosts to a file with "ansible-inventory --list --yaml" and use that file instead';
@@ -19,7 +19,12 @@ export function addYamlInventory(inventory: Inventory, file: YamlFile): void {
   for (const [name, entry] of groups) addGroup(inventory, file, name, entry);
 }
 
-function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: YamlEntry): HostOrGroup {
+function addGroup(
+  inventory: Inventory,
+  file: YamlFile,
+  name: string,
+  entry: UnconvertedYamlNode,
+): HostOrGroup {
   const group = inventory.group(name, entry.location);
   for (const [key, section] of file.entries(entry)) {
     if (key === "vars") for (const variable of file.variables(section)) group.variables.set(...variable);
@@ -42,7 +47,7 @@ function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: Yam
  * Returns the entries of a `hosts` or `children` section. A string, as in `hosts: web1`, is shorthand for a single
  * entry.
  */
-function members(file: YamlFile, section: YamlEntry): ReadonlyMap<string, YamlEntry> {
+function members(file: YamlFile, section: UnconvertedYamlNode): ReadonlyMap<string, UnconvertedYamlNode> {
   const only = file.isMapping(section) ? undefined : file.variable(section).value;
   return typeof only === "string" ? new Map([[only, { ...section, node: null }]]) : file.entries(section);
 }

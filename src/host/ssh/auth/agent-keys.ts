@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
-import { PlainError } from "../../../diagnostics/internal-error.ts";
+import { DisplayableError } from "../../../diagnostics/internal-error.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 
@@ -14,10 +14,10 @@ const listTimeoutMs = 5_000;
 const maxResponseBytes = 1024 * 1024;
 
 /** The reason why the keys of an SSH agent could not be listed. */
-class AgentError extends PlainError {}
+class AgentError extends DisplayableError {}
 
 /** An SSH agent client that closes the socket if the agent sends more than `maxResponseBytes`. */
-class BoundedAgent extends ssh2.OpenSSHAgent {
+class SizeLimitedSshAgent extends ssh2.OpenSSHAgent {
   override getStream(done: GetStreamCallback): void {
     super.getStream((error, stream) => {
       let received = 0;
@@ -49,15 +49,15 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
 }
 
 /** An SSH agent whose key list is requested once and then cached. */
-export interface CachedAgent {
+export interface CachingSshAgent {
   readonly agent: OpenSSHAgent;
   listKeys(): Promise<readonly ParsedKey[] | AgentError>;
 }
 
 /** Creates a client for the login's SSH agent. Returns undefined if the login does not use an agent. */
-export function createCachedAgent({ agentSocket }: EffectiveLogin): CachedAgent | undefined {
+export function createCachedAgent({ agentSocket }: EffectiveLogin): CachingSshAgent | undefined {
   if (agentSocket === undefined) return undefined;
-  const agent = new BoundedAgent(agentSocket);
+  const agent = new SizeLimitedSshAgent(agentSocket);
   let agentKeys: Promise<readonly ParsedKey[] | AgentError> | undefined;
   return {
     agent,
@@ -80,7 +80,7 @@ export const isOneOfKeys =
  */
 export async function canAgentProvideKey(login: EffectiveLogin): Promise<boolean> {
   if (login.agentSocket === undefined) return false;
-  const agentKeys = await listAgentKeys(new BoundedAgent(login.agentSocket));
+  const agentKeys = await listAgentKeys(new SizeLimitedSshAgent(login.agentSocket));
   if (agentKeys instanceof Error || agentKeys.length === 0) return false;
   const namesOne = login.privateKey !== undefined || login.privateKeyFile !== undefined;
   const wanted = namesOne ? await loadConfiguredPublicKeys(login) : [];

@@ -28,7 +28,7 @@ export interface AuthOffer {
 /**
  * A group of credentials, such as the SSH agent's keys. It is loaded lazily, after the earlier groups have been tried.
  */
-export interface OfferStage {
+export interface CredentialGroup {
   readonly method: AuthenticationType;
   readonly label: string;
   /**

@@ -7,9 +7,9 @@ import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostError } from "../host-error.ts";
-import { LockedKeyError } from "../host-error.ts";
-import { type CachedAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";
-import { type AuthOffer, keyOffers, maxNotes, type OfferStage, passwordOffers } from "./auth-offers.ts";
+import { UnusableKeyFileError } from "../host-error.ts";
+import { type CachingSshAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";
+import { type AuthOffer, type CredentialGroup, keyOffers, maxNotes, passwordOffers } from "./auth-offers.ts";
 import {
   findCertificateFiles,
   loadConfiguredKey,
@@ -20,7 +20,7 @@ import {
 import { loginRefusedError } from "./refused-login.ts";
 
 /** The authentication state of one connection attempt. */
-export interface Authentication {
+export interface AuthenticationState {
   /**
    * Returns the next authentication method to try, or undefined if all have been tried.
    * @param accepted the methods that the host accepts, or null before its first response
@@ -47,7 +47,7 @@ export interface Authentication {
  * 5. the password.
  * @throws HostError with code `login_settings` if the configured key cannot be used
  */
-export async function createAuthentication(login: EffectiveLogin): Promise<Authentication> {
+export async function createAuthentication(login: EffectiveLogin): Promise<AuthenticationState> {
   const tried: string[] = [];
   const accepted: string[] = [];
   const notes: string[] = [];
@@ -106,11 +106,14 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
   };
 }
 
-async function createOfferStages(login: EffectiveLogin, notes: string[]): Promise<readonly OfferStage[]> {
+async function createOfferStages(
+  login: EffectiveLogin,
+  notes: string[],
+): Promise<readonly CredentialGroup[]> {
   const agent = createCachedAgent(login);
   const seen: ParsedKey[] = [];
   const fallbackOffers: AuthOffer[] = [];
-  const createOffers = (key: ParsedKey, label: string, from?: CachedAgent): readonly AuthOffer[] => {
+  const createOffers = (key: ParsedKey, label: string, from?: CachingSshAgent): readonly AuthOffer[] => {
     if (seen.some((other) => other.getPublicSSH().equals(key.getPublicSSH()))) return [];
     seen.push(key);
     const [first, ...more] = keyOffers(login, key, label, notes, from?.agent);
@@ -130,7 +133,7 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
     login.privateKey !== undefined || login.privateKeyFile !== undefined
       ? []
       : await loadIdentityFiles(login);
-  const fileStages = files.map((file): OfferStage => {
+  const fileStages = files.map((file): CredentialGroup => {
     const { path, key, problem } = file;
     return keyStage(`key ${path}`, async () => {
       if (key !== undefined) return createOffers(key.key, `key ${key.label}`);
@@ -165,7 +168,7 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
     ...(login.identitiesNamed ? [] : fileStages),
     keyStage("other signatures", async () => fallbackOffers),
     ...passwords.map(
-      (offer): OfferStage => ({
+      (offer): CredentialGroup => ({
         method: offer.method,
         label: offer.label,
         find: async () => [offer],
@@ -176,7 +179,7 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
 }
 
 /** Creates a lazily loaded group of public keys to offer to the host. The result of `find` is memoized. */
-function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): OfferStage {
+function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): CredentialGroup {
   let found: Promise<readonly AuthOffer[]> | undefined;
   return {
     method: "publickey",
@@ -200,7 +203,7 @@ async function tryLoadConfiguredKey(
   try {
     return { key: await loadConfiguredKey(login) };
   } catch (error) {
-    if (!(error instanceof LockedKeyError) || !(await canAgentProvideKey(login))) throw error;
+    if (!(error instanceof UnusableKeyFileError) || !(await canAgentProvideKey(login))) throw error;
     return { problem: error.message };
   }
 }

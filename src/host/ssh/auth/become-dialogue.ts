@@ -7,24 +7,24 @@
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { Stream } from "../shell/mark-reader.ts";
-import type { Environment } from "../shell/shell-lines.ts";
+import type { OutputStreamName } from "../shell/mark-reader.ts";
+import type { ShellEnvironmentSetup } from "../shell/shell-lines.ts";
 
 /** The exchange with sudo, doas or su on one channel, up to the start of the become user's shell. */
-export interface BecomeDialogue {
+export interface BecomePromptHandler {
   /**
    * The command that switches to the become user. It is valid in `sh` and, for use on a terminal, in any login shell,
    * because all shells treat simple single-quoted strings alike.
    */
   readonly command: string;
-  push(stream: Stream, chunk: Buffer): void;
+  push(stream: OutputStreamName, chunk: Buffer): void;
   /** Returns whether the password has been sent. */
   hasSentPassword(): boolean;
   /** Stops the dialogue, so that no further events are reported. */
   close(): void;
 }
 
-export interface BecomeEvents {
+export interface BecomePromptCallbacks {
   send(data: string): void;
   /**
    * Called when the become user's shell is ready for input.
@@ -49,10 +49,10 @@ export const needsDialogue = ({ become, becomeMethod, becomePassword }: Login, t
 
 export function createBecomeDialogue(
   login: Login,
-  environment: Environment,
+  environment: ShellEnvironmentSetup,
   terminal: boolean,
-  events: BecomeEvents,
-): BecomeDialogue {
+  events: BecomePromptCallbacks,
+): BecomePromptHandler {
   const nonce = randomBytes(12).toString("hex");
   const prompt = `conn3x-${nonce}-password:`;
   const readyMarker = `conn3x-${nonce}-up`;
@@ -134,7 +134,7 @@ export function createBecomeDialogue(
 
 function becomeCommand(
   { becomeUser: user, becomeMethod, becomePassword }: Login,
-  environment: Environment,
+  environment: ShellEnvironmentSetup,
   terminal: boolean,
   prompt: string,
   readyMarker: string,

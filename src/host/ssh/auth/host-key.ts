@@ -15,7 +15,7 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
 import { parseCertificateKeys } from "./certificate.ts";
-import type { KnownKey } from "./known-hosts.ts";
+import type { KnownHostsEntry } from "./known-hosts.ts";
 import {
   classifyHostKey,
   findCertificateAuthority,
@@ -184,7 +184,7 @@ function pinMismatchError(login: Login, key: Buffer, wanted: string): HostError 
   );
 }
 
-function changedKeyError(login: Login, key: Buffer, known: readonly KnownKey[]): HostError {
+function changedKeyError(login: Login, key: Buffer, known: readonly KnownHostsEntry[]): HostError {
   const first = known[0]!;
   return new HostError(
     "host_key_changed",
@@ -196,7 +196,7 @@ function changedKeyError(login: Login, key: Buffer, known: readonly KnownKey[]):
   );
 }
 
-function revokedKeyError(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">): HostError {
+function revokedKeyError(login: Login, key: Buffer, by: Pick<KnownHostsEntry, "file" | "line">): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
@@ -226,7 +226,7 @@ function unknownKeyError(
   login: EffectiveLogin,
   name: string,
   key: Buffer,
-  keys: readonly KnownKey[],
+  keys: readonly KnownHostsEntry[],
 ): HostError {
   const file = login.knownHostsFiles[0];
   const authority = findCertificateAuthority(keys, name);
@@ -283,9 +283,12 @@ async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): 
  * The parsed `known_hosts` files by path. A file can have a line for every host of a large fleet, so it is only parsed
  * again when its content changes.
  */
-const knownHostsCache = new Map<string, { readonly text: string; readonly keys: readonly KnownKey[] }>();
+const knownHostsCache = new Map<
+  string,
+  { readonly text: string; readonly keys: readonly KnownHostsEntry[] }
+>();
 
-async function readKnownHosts(login: Login, path: string): Promise<readonly KnownKey[]> {
+async function readKnownHosts(login: Login, path: string): Promise<readonly KnownHostsEntry[]> {
   const text = await readFileOrEmpty(login, path);
   if (knownHostsCache.get(path)?.text !== text)
     knownHostsCache.set(path, { text, keys: parseKnownHosts(text, path) });

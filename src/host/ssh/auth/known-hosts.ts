@@ -8,7 +8,7 @@ import { matchesPatterns } from "../config/patterns.ts";
 import { toPlainKey } from "./certificate.ts";
 
 /** One key entry in a `known_hosts` file. */
-export interface KnownKey {
+export interface KnownHostsEntry {
   readonly file: string;
   /** The line number, starting at 1. */
   readonly line: number;
@@ -25,12 +25,12 @@ export type HostKeyVerdict =
   | { readonly kind: "known" }
   | { readonly kind: "unknown" }
   /** Only other keys are recorded for the host. Keys of the presented type are listed first. */
-  | { readonly kind: "changed"; readonly known: readonly KnownKey[] }
-  | { readonly kind: "revoked"; readonly by: KnownKey };
+  | { readonly kind: "changed"; readonly known: readonly KnownHostsEntry[] }
+  | { readonly kind: "revoked"; readonly by: KnownHostsEntry };
 
 /** Parses the content of a `known_hosts` file. Malformed lines are skipped, as in OpenSSH. */
-export function parseKnownHosts(text: string, file: string): readonly KnownKey[] {
-  return text.split("\n").flatMap((raw, index): KnownKey[] => {
+export function parseKnownHosts(text: string, file: string): readonly KnownHostsEntry[] {
+  return text.split("\n").flatMap((raw, index): KnownHostsEntry[] => {
     const fields = raw.trim().split(/[ \t]+/);
     if (fields[0] === "" || fields[0]!.startsWith("#")) return [];
     const marker = fields[0]!.startsWith("@") ? fields.shift()!.slice(1) : undefined;
@@ -62,7 +62,7 @@ export function lookupName(address: string, port: number): string {
 }
 
 /** Returns the `known_hosts` entries that apply to the host `name`. */
-export function findHostEntries(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
+export function findHostEntries(keys: readonly KnownHostsEntry[], name: string): readonly KnownHostsEntry[] {
   const canonical = canonicalHostName(name);
   return keys.filter(({ hosts }) =>
     typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonical),
@@ -70,7 +70,7 @@ export function findHostEntries(keys: readonly KnownKey[], name: string): readon
 }
 
 /** Determines whether `key` is known, unknown, changed or revoked for the host `name` (see {@link lookupName}). */
-export function classifyHostKey(keys: readonly KnownKey[], name: string, key: Buffer): HostKeyVerdict {
+export function classifyHostKey(keys: readonly KnownHostsEntry[], name: string, key: Buffer): HostKeyVerdict {
   const ofHost = findHostEntries(keys, name);
   const revoked = ofHost.find((known) => known.marker === "revoked" && known.key.equals(key));
   if (revoked) return { kind: "revoked", by: revoked };
@@ -83,12 +83,15 @@ export function classifyHostKey(keys: readonly KnownKey[], name: string, key: Bu
 }
 
 /** Returns the types of the keys that are recorded for the host `name`, so that the client can request them first. */
-export function knownKeyTypes(keys: readonly KnownKey[], name: string): readonly string[] {
+export function knownKeyTypes(keys: readonly KnownHostsEntry[], name: string): readonly string[] {
   const plain = findHostEntries(keys, name).filter((known) => known.marker === undefined);
   return [...new Set(plain.map((known) => known.type))];
 }
 
 /** Returns the first `@cert-authority` entry that applies to the host `name`. */
-export function findCertificateAuthority(keys: readonly KnownKey[], name: string): KnownKey | undefined {
+export function findCertificateAuthority(
+  keys: readonly KnownHostsEntry[],
+  name: string,
+): KnownHostsEntry | undefined {
   return findHostEntries(keys, name).find((known) => known.marker === "cert-authority");
 }

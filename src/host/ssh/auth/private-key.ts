@@ -5,7 +5,7 @@ import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
-import { HostError, LockedKeyError } from "../host-error.ts";
+import { HostError, UnusableKeyFileError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
@@ -117,7 +117,7 @@ function parsePrivateKey(login: Login, text: string, source: string): ParsedKey 
   if (result instanceof Error) throw unusableKeyError(login, source, result);
   const key = Array.isArray(result) ? result[0]! : result;
   if (!key.isPrivateKey()) {
-    throw new LockedKeyError(
+    throw new UnusableKeyFileError(
       "login_settings",
       login.host,
       `${source} contains a public key, and the matching private key is not in the SSH agent`,
@@ -138,7 +138,7 @@ export const isMissingPassphraseError = (error: Error): boolean => /no passphras
 
 function unusableKeyError(login: Login, source: string, error: Error): HostError {
   if (isMissingPassphraseError(error)) {
-    return new LockedKeyError(
+    return new UnusableKeyFileError(
       "login_settings",
       login.host,
       `The private key ${source} is encrypted`,

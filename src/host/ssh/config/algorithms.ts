@@ -15,7 +15,7 @@ export type AlgorithmKind =
   | "pubkeyAcceptedAlgorithms";
 
 /** The algorithms that a connection may use. Each list is in order of preference. */
-export interface Algorithms extends Readonly<Record<AlgorithmKind, readonly string[]>> {
+export interface SshAlgorithmPreferences extends Readonly<Record<AlgorithmKind, readonly string[]>> {
   /** The origin of each non-default list for messages, such as `macs` or `macs in FILE line N`. */
   readonly sources: Readonly<Partial<Record<AlgorithmKind, string>>>;
   /** The compression methods that may be used after authentication. */

@@ -49,7 +49,7 @@ export function permittedIncludes(pattern: string, isTrusted: boolean): readonly
 }
 
 /** The host and user for which `ssh_config` settings are looked up. */
-export interface ConfigQuery {
+export interface SshConfigQuery {
   /** The host name as the user specified it. */
   readonly host: string;
   /** The remote user, if the login sets one explicitly. */
@@ -63,7 +63,7 @@ export interface ConfigQuery {
 }
 
 /** The value of an `ssh_config` directive and its location. */
-export interface ConfigValue {
+export interface SshConfigValue {
   readonly words: readonly string[];
   readonly raw: string;
   /** The location in the form `FILE line N`. */
@@ -72,7 +72,7 @@ export interface ConfigValue {
 
 export interface ConfigLookupResult {
   /** The values by lower-case keyword. Only cumulative keywords such as `IdentityFile` have more than one. */
-  readonly values: ReadonlyMap<string, readonly ConfigValue[]>;
+  readonly values: ReadonlyMap<string, readonly SshConfigValue[]>;
   /** The name or address to connect to. */
   readonly hostName: string;
   /** Warnings about directives that were ignored, as complete sentences. */
@@ -89,12 +89,12 @@ const cumulativeKeywords = ["identityfile", "certificatefile"];
 const maxIncludeDepth = 16;
 
 /** The state of one pass over the `ssh_config` files. `Match final` causes a second pass. */
-interface LookupPass {
-  readonly query: ConfigQuery;
+interface SshConfigPassState {
+  readonly query: SshConfigQuery;
   /** The name that `Host` patterns are compared with. */
   readonly host: string;
   readonly final: boolean;
-  readonly values: Map<string, ConfigValue[]>;
+  readonly values: Map<string, SshConfigValue[]>;
   readonly warnings: Set<string>;
   /** Whether these are the default user or system `ssh_config` files, which are trusted to include any other file. */
   readonly isTrusted: boolean;
@@ -108,13 +108,13 @@ interface LookupPass {
  */
 export async function lookUpHostConfig(
   files: readonly string[],
-  query: ConfigQuery,
+  query: SshConfigQuery,
 ): Promise<ConfigLookupResult> {
-  const values = new Map<string, ConfigValue[]>();
+  const values = new Map<string, SshConfigValue[]>();
   const warnings = new Set<string>();
   const isTrusted = files.every(isOperatorConfig);
   if (!isTrusted) for (const file of files) checkConfigPath(file);
-  const pass: LookupPass = {
+  const pass: SshConfigPassState = {
     query,
     host: query.host,
     final: false,
@@ -126,24 +126,24 @@ export async function lookUpHostConfig(
   for (const file of files) await applyFile(pass, file, includeBaseDirectory(file, query), true, 0);
   const hostName = resolveHostName(pass).toLowerCase();
   if (pass.wantsFinal) {
-    const again: LookupPass = { ...pass, host: canonicalHostName(hostName), final: true };
+    const again: SshConfigPassState = { ...pass, host: canonicalHostName(hostName), final: true };
     for (const file of files) await applyFile(again, file, includeBaseDirectory(file, query), true, 0);
   }
   return { values, hostName, warnings: [...warnings] };
 }
 
-function resolveHostName({ values, query }: LookupPass): string {
+function resolveHostName({ values, query }: SshConfigPassState): string {
   const name = values.get("hostname")?.[0]?.words[0];
   if (name === undefined) return query.host;
   return name.replace(/%([%h])/g, (_, letter) => (letter === "h" ? query.host : "%"));
 }
 
 /** Returns the directory against which relative `Include` paths in a file are resolved. */
-export const includeBaseDirectory = (file: string, { home }: Pick<ConfigQuery, "home">): string =>
+export const includeBaseDirectory = (file: string, { home }: Pick<SshConfigQuery, "home">): string =>
   file === systemConfig ? dirname(file) : join(home, ".ssh");
 
 async function applyFile(
-  pass: LookupPass,
+  pass: SshConfigPassState,
   file: string,
   base: string,
   active: boolean,
@@ -181,7 +181,7 @@ export function parseConfigFile(text: string, file: string): readonly ConfigLine
 }
 
 async function applyInclude(
-  pass: LookupPass,
+  pass: SshConfigPassState,
   line: ConfigLine,
   from: string,
   base: string,
@@ -205,7 +205,7 @@ async function applyInclude(
   }
 }
 
-function recordValue({ values }: LookupPass, { keyword, words, raw }: ConfigLine, at: string): void {
+function recordValue({ values }: SshConfigPassState, { keyword, words, raw }: ConfigLine, at: string): void {
   const before = values.get(keyword);
   const value = { words, raw, at };
   // ProxyJump and ProxyCommand exclude each other. The first one wins, unless it is "ProxyJump none".
@@ -218,7 +218,7 @@ function recordValue({ values }: LookupPass, { keyword, words, raw }: ConfigLine
 }
 
 /** Returns the value that a `Match` criterion is compared with, or undefined if the criterion is unsupported. */
-function criterionValue(pass: LookupPass, criterion: string): string | undefined {
+function criterionValue(pass: SshConfigPassState, criterion: string): string | undefined {
   switch (criterion) {
     case "host":
       return pass.final ? pass.host : resolveHostName(pass).toLowerCase();
@@ -233,7 +233,7 @@ function criterionValue(pass: LookupPass, criterion: string): string | undefined
   }
 }
 
-function evaluateMatch(pass: LookupPass, { words }: ConfigLine, at: string): boolean {
+function evaluateMatch(pass: SshConfigPassState, { words }: ConfigLine, at: string): boolean {
   const left = [...words];
   const unsupported: string[] = [];
   let result = true;

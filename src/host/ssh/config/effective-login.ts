@@ -9,14 +9,14 @@ import type { HostKeyChecking, Login } from "../login/login.ts";
 import { currentUser, expandHome, homeDirectory } from "../login/resolve-login.ts";
 import {
   type AlgorithmKind,
-  type Algorithms,
   algorithmKinds,
   configKeywords,
   defaultRsaSize,
   resolveAlgorithms,
+  type SshAlgorithmPreferences,
   toSettingName,
 } from "./algorithms.ts";
-import type { ConfigLookupResult, ConfigValue } from "./config-lookup.ts";
+import type { ConfigLookupResult, SshConfigValue } from "./config-lookup.ts";
 import { lookUpHostConfig, SshConfigError, systemConfig, userConfig } from "./config-lookup.ts";
 import { defaultKnownHosts, type HostKeyFiles, hostKeyFiles } from "./host-key-files.ts";
 import { isKeyword } from "./keywords.ts";
@@ -41,7 +41,7 @@ export interface EffectiveLogin extends Login, HostKeyFiles {
   /** The number of missed keep-alive responses after which the connection is closed. */
   readonly keepaliveCount: number;
   /** The algorithms that the connection may use. */
-  readonly algorithms: Algorithms;
+  readonly algorithms: SshAlgorithmPreferences;
   /** Warnings about `ssh_config` directives that are ignored, as complete sentences. */
   readonly warnings: readonly string[];
 }
@@ -158,8 +158,8 @@ async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
 }
 
 /** Returns the allowed algorithms. The login's settings take precedence over `ssh_config`. */
-function effectiveAlgorithms(login: Login, read: ConfigReader): Algorithms {
-  const inFile = (kind: AlgorithmKind): ConfigValue | undefined =>
+function effectiveAlgorithms(login: Login, read: ConfigReader): SshAlgorithmPreferences {
+  const inFile = (kind: AlgorithmKind): SshConfigValue | undefined =>
     configKeywords(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
   const lists = algorithmKinds.map((kind) => {
     const file = login[kind] === undefined ? inFile(kind) : undefined;
@@ -190,7 +190,7 @@ function effectiveAlgorithms(login: Login, read: ConfigReader): Algorithms {
 
 /** Typed access to the `ssh_config` values of one host. */
 interface ConfigReader {
-  all(keyword: string): readonly ConfigValue[];
+  all(keyword: string): readonly SshConfigValue[];
   word(keyword: string): string | undefined;
   raw(keyword: string): string | undefined;
   /** Returns a count, a port or a duration in seconds. */
@@ -198,7 +198,7 @@ interface ConfigReader {
 }
 
 function createConfigReader(login: Login, { values }: ConfigLookupResult): ConfigReader {
-  const first = (keyword: string): ConfigValue | undefined => values.get(keyword)?.[0];
+  const first = (keyword: string): SshConfigValue | undefined => values.get(keyword)?.[0];
   return {
     all: (keyword) => values.get(keyword) ?? [],
     word: (keyword) => first(keyword)?.words[0],

@@ -6,7 +6,7 @@ import type { Script } from "../../shell/script.ts";
 import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { CommandResult, FilePut, NewFilePut, PutResult } from "../session.ts";
+import type { CommandResult, FileUploadRequest, FileUploadResult, NewFileUploadRequest } from "../session.ts";
 
 /**
  * The maximum size of file content that is embedded in the script. Larger files are uploaded over a separate SSH
@@ -28,7 +28,7 @@ const [baseWriteSeconds, minDiskBytesPerSecond] = [120, 2_000_000];
 const processNonce = randomBytes(4).toString("hex");
 
 /** A script that writes a file on a host, together with its standard input. */
-export interface PutJob {
+export interface FileUploadScript {
   readonly script: string;
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   readonly stdinSize?: number;
@@ -39,7 +39,7 @@ export interface PutJob {
   readonly afterInput?: number;
 }
 
-function checkPath({ host }: Login, { path }: FilePut): void {
+function checkPath({ host }: Login, { path }: FileUploadRequest): void {
   if (!path.startsWith("/") || path.endsWith("/") || path.includes("\0"))
     throw new HostError("write", host, `${JSON.stringify(path)} is not the absolute path of a file`);
 }
@@ -48,7 +48,7 @@ function checkPath({ host }: Login, { path }: FilePut): void {
  * Builds the script and input that write one file.
  * @throws HostError with code `write` if the path is not the absolute path of a file
  */
-export function createPutJob(login: Login, request: FilePut): PutJob {
+export function createPutJob(login: Login, request: FileUploadRequest): FileUploadScript {
   checkPath(login, request);
   const { content } = request;
   if (Buffer.isBuffer(content) && canSendInline(content))
@@ -69,7 +69,7 @@ export function createPutJob(login: Login, request: FilePut): PutJob {
  * Builds one script that writes several new files.
  * @throws HostError with code `write` if a path is not the absolute path of a file
  */
-export function createPutNewJob(login: Login, files: readonly NewFilePut[]): string {
+export function createPutNewJob(login: Login, files: readonly NewFileUploadRequest[]): string {
   for (const file of files) checkPath(login, file);
   return putNewScript(
     files.map((file) => ({ ...file, source: inlineSource(file.content) })),
@@ -81,7 +81,11 @@ export function createPutNewJob(login: Login, files: readonly NewFilePut[]): str
  * Determines how many files were written by a script that writes several new files.
  * @throws HostError if a signal killed the script, in which case any of the files may have been written
  */
-export function parsePutResult(login: Login, files: readonly NewFilePut[], result: CommandResult): PutResult {
+export function parsePutResult(
+  login: Login,
+  files: readonly NewFileUploadRequest[],
+  result: CommandResult,
+): FileUploadResult {
   if (result.status === 0) return { placed: files.length };
   if (wasKilled(result)) {
     const message = `The process that was writing ${files.length} files on ${login.host} was killed by signal ${result.status - 128}`;
@@ -92,7 +96,7 @@ export function parsePutResult(login: Login, files: readonly NewFilePut[], resul
 }
 
 /** Returns the error for a failed file write, with code `invalid` if validation failed and `write` otherwise. */
-export function putError(login: Login, request: FilePut, result: CommandResult): HostError {
+export function putError(login: Login, request: FileUploadRequest, result: CommandResult): HostError {
   const reported = (result.merged ? result.stdout : result.stderr).toString("utf8").trim();
   if (result.status === invalidStatus && result.cause === "not-started") {
     return new HostError(

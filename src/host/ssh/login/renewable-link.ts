@@ -2,25 +2,29 @@
  * @module A host link that can log in again while its current connection stays open, and then switch to the new
  * connection.
  */
-import type { ReadBudget } from "../read-budget.ts";
-import type { CommandResult, SessionAccess } from "../session.ts";
+import type { ReadTimeBudget } from "../read-budget.ts";
+import type { CommandResult, SessionLoginControl } from "../session.ts";
 import { createRequestQueue } from "../shell/request-queue.ts";
-import { createHostLink, type HostLink, type LinkEvents } from "../transport/host-link.ts";
+import {
+  type ConnectionLifecycleEvents,
+  createHostLink,
+  type ReconnectingConnection,
+} from "../transport/host-link.ts";
 import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
 import type { Login } from "./login.ts";
 
 /** The port and pinned host key that override the login settings after sshd has moved to a new port. */
-type PortChange = Pick<Login, "port" | "hostKey">;
+type SshdPortChange = Pick<Login, "port" | "hostKey">;
 
 /** The state that all sessions to the same sshd share. */
-export interface SharedServerState {
-  readonly sessions: Set<SessionAccess>;
-  moved?: PortChange;
+export interface SharedSshdState {
+  readonly sessions: Set<SessionLoginControl>;
+  moved?: SshdPortChange;
 }
 
-export const createServerState = (): SharedServerState => ({ sessions: new Set() });
+export const createServerState = (): SharedSshdState => ({ sessions: new Set() });
 
-export interface RenewableLinkEvents extends LinkEvents {
+export interface RenewableConnectionEvents extends ConnectionLifecycleEvents {
   /** Calls `then` as soon as the session has no pending requests. */
   whenIdle(then: () => void): void;
 }
@@ -28,12 +32,12 @@ export interface RenewableLinkEvents extends LinkEvents {
 export function createRenewableLink(
   login: Login,
   transport: Transport,
-  time: ReadBudget,
-  server: SharedServerState,
-  events: RenewableLinkEvents,
-): HostLink & { readonly access: SessionAccess } {
+  time: ReadTimeBudget,
+  server: SharedSshdState,
+  events: RenewableConnectionEvents,
+): ReconnectingConnection & { readonly access: SessionLoginControl } {
   let authenticated: AuthenticatedLogin | undefined;
-  const via = (move: () => PortChange | undefined): Transport => ({
+  const via = (move: () => SshdPortChange | undefined): Transport => ({
     async connect(_, signal) {
       const connection = await transport.connect(applyPortChange(login, move()), signal);
       authenticated = connection.authenticated;
@@ -46,10 +50,10 @@ export function createRenewableLink(
     time,
     events,
   );
-  const candidates = new Set<HostLink>();
+  const candidates = new Set<ReconnectingConnection>();
 
-  async function logInAgain(script: string, move: PortChange | undefined): Promise<CommandResult> {
-    const next: HostLink = createHostLink(
+  async function logInAgain(script: string, move: SshdPortChange | undefined): Promise<CommandResult> {
+    const next: ReconnectingConnection = createHostLink(
       login,
       via(() => (link === next ? server.moved : move)),
       time,
@@ -77,7 +81,7 @@ export function createRenewableLink(
    * Switches to the new connection once the session is idle. Switching earlier could interrupt or reorder pending
    * requests.
    */
-  const switchTo = (next: HostLink): Promise<void> =>
+  const switchTo = (next: ReconnectingConnection): Promise<void> =>
     new Promise((resolve) =>
       events.whenIdle(() => {
         const old = link;
@@ -86,7 +90,7 @@ export function createRenewableLink(
       }),
     );
 
-  const access: SessionAccess = {
+  const access: SessionLoginControl = {
     current: () => authenticated,
     logInAgain(script, port) {
       // known_hosts lists the key under the old port, so the key that was accepted there is pinned for the new port.
@@ -110,7 +114,7 @@ export function createRenewableLink(
   };
 }
 
-const applyPortChange = (login: Login, move: PortChange | undefined): Login =>
+const applyPortChange = (login: Login, move: SshdPortChange | undefined): Login =>
   move === undefined
     ? login
     : { ...login, ...move, defaulted: login.defaulted?.filter((name) => name !== "port") ?? [] };

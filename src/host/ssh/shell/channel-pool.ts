@@ -6,14 +6,14 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents, Connection } from "../transport/transport.ts";
 import { ChannelRefusedError } from "../transport/transport.ts";
-import type { OpenChannel } from "./shell.ts";
+import type { ChannelOpener } from "./shell.ts";
 
 /** Opens channels for one login within the host's limit. */
 export interface ChannelPool {
   /** Opens a long-lived channel for the persistent shell that runs built-in scripts. */
-  readonly openPermanent: OpenChannel;
+  readonly openPermanent: ChannelOpener;
   /** Opens a channel for one command, and waits first if the host's limit has been reached. */
-  readonly openTemporary: OpenChannel;
+  readonly openTemporary: ChannelOpener;
   /** Returns all open connections. */
   connections(): readonly Connection[];
 }
@@ -67,7 +67,7 @@ export function createChannelPool(
   const openOn = async (
     link: PooledConnection,
     kind: ChannelKind,
-    ...[command, events, terminal]: Parameters<OpenChannel>
+    ...[command, events, terminal]: Parameters<ChannelOpener>
   ): Promise<Channel> => {
     link[kind]++;
     let held = true;
@@ -126,7 +126,7 @@ export function createChannelPool(
       { cause },
     );
 
-  const open = async (kind: ChannelKind, ...request: Parameters<OpenChannel>): Promise<Channel> => {
+  const open = async (kind: ChannelKind, ...request: Parameters<ChannelOpener>): Promise<Channel> => {
     for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {

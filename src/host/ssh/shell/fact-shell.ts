@@ -12,12 +12,12 @@ import {
   withStarted,
 } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadBudget } from "../read-budget.ts";
+import type { ReadTimeBudget } from "../read-budget.ts";
 import { type CommandResult, maxResponseBytes } from "../session.ts";
 import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 import { createResultCollector } from "./result-collector.ts";
-import type { OpenChannel, Shell } from "./shell.ts";
+import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 
 /** A script for the fact shell, with the callbacks for its result. */
@@ -62,10 +62,10 @@ const changeTimeoutSeconds = 120;
  * @throws HostError if the shell cannot be started (see `openShell`)
  */
 export async function openFactShell(
-  open: OpenChannel,
+  open: ChannelOpener,
   login: Login,
   terminal: boolean,
-  time: ReadBudget,
+  time: ReadTimeBudget,
   events: FactShellEvents,
 ): Promise<FactShell> {
   /** The requests that have been sent but not completed, in order. The host is running the first one. */

@@ -6,7 +6,7 @@
 import { toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { RunRequest } from "../session.ts";
+import type { RunCommandRequest } from "../session.ts";
 import type { Shell } from "./shell.ts";
 
 /** The number of bytes in each write. */
@@ -22,7 +22,7 @@ const stallTimeoutSeconds = 120;
 export function feedStdin(
   shell: Shell,
   login: Login,
-  { stdin, afterInput }: Pick<RunRequest, "stdin" | "afterInput">,
+  { stdin, afterInput }: Pick<RunCommandRequest, "stdin" | "afterInput">,
   fail: (error: unknown) => void,
 ): () => void {
   let isOver = false;

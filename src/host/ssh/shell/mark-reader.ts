@@ -7,7 +7,7 @@
 import type { HostError } from "../host-error.ts";
 import { createByteBuffer } from "./byte-buffer.ts";
 
-export interface MarkReader {
+export interface OutputMarkerReader {
   /** Processes the next chunk of the stream and reports each complete mark. */
   push(chunk: Buffer): void;
   /** Returns the output that has arrived since the last delimiter line (mark). */
@@ -33,7 +33,7 @@ const maxLabelLength = 64;
 export function createMarkReader(
   token: string,
   onMark: (content: Buffer, label: string) => void,
-): MarkReader {
+): OutputMarkerReader {
   const needle = Buffer.from(token, "latin1");
   /** The buffered output that has already been searched and contains no delimiter. */
   const settled = createByteBuffer();
@@ -68,12 +68,12 @@ export function createMarkReader(
   };
 }
 
-export type Stream = "stdout" | "stderr";
+export type OutputStreamName = "stdout" | "stderr";
 
 /** The events of a shell after it has started. */
 export interface ShellEvents {
   /** Called for each mark, with the bytes since the previous mark on the same stream. */
-  mark(stream: Stream, content: Buffer, label: string): void;
+  mark(stream: OutputStreamName, content: Buffer, label: string): void;
   /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
   /** Called when the output exceeds the size limit. */

@@ -6,7 +6,7 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import { type Script, script } from "../../shell/script.ts";
-import type { RunRequest } from "../session.ts";
+import type { RunCommandRequest } from "../session.ts";
 
 /**
  * The environment variable that tags a running command so that it can be found after a lost connection. Its value is
@@ -31,14 +31,16 @@ const digest = (text: string, length: number): string =>
  * command is still running.
  */
 export const operationKeys = (
-  { work = [], sharedWork = [] }: Pick<RunRequest, "work" | "sharedWork">,
+  { work = [], sharedWork = [] }: Pick<RunCommandRequest, "work" | "sharedWork">,
   run: string,
 ): readonly string[] =>
   [...work.map((text) => `${projectHash(run)} ${text}`), ...sharedWork].map((text) => digest(text, 32));
 
 /** Creates the unique tag that identifies one execution of a command in the host's process list. */
-export const createOperationMark = (request: Pick<RunRequest, "work" | "sharedWork">, run: string): string =>
-  `${operationKeys(request, run).join(".")}-${run}-${randomBytes(4).toString("hex")}`;
+export const createOperationMark = (
+  request: Pick<RunCommandRequest, "work" | "sharedWork">,
+  run: string,
+): string => `${operationKeys(request, run).join(".")}-${run}-${randomBytes(4).toString("hex")}`;
 
 /**
  * A script that prints the `CONN3X_OPERATION` value of every process whose environment is readable. It prints nothing
@@ -47,14 +49,14 @@ export const createOperationMark = (request: Pick<RunRequest, "work" | "sharedWo
 export const listMarks: Script = script`printf '%s\0' /proc/[0-9]*/environ |
   xargs -0 cat 2>/dev/null | tr '\0' '\n' | sed -n 's/^CONN3X_OPERATION=//p'`;
 
-export interface RunningMark {
+export interface RunningCommandMarker {
   readonly mark: string;
   readonly keys: readonly string[];
   readonly run: string;
 }
 
 /** Parses the output of {@link listMarks}. */
-export function parseMarks(stdout: Buffer): readonly RunningMark[] {
+export function parseMarks(stdout: Buffer): readonly RunningCommandMarker[] {
   const marks = stdout
     .toString("latin1")
     .matchAll(/^([0-9a-f]{32}(?:\.[0-9a-f]{32})*)-([0-9a-f]{16})-[0-9a-f]{8}$/gm);

@@ -3,28 +3,28 @@
  * lost.
  */
 import type { Script } from "../../shell/script.ts";
-import type { CommandOwner, CommandResult, RunRequest } from "../session.ts";
+import type { CommandOwnerProject, CommandResult, RunCommandRequest } from "../session.ts";
 import {
   createOperationMark,
   listMarks,
   operationKeys,
   parseMarks,
   projectHash,
-  type RunningMark,
+  type RunningCommandMarker,
 } from "./operation-mark.ts";
 
 export interface OrphanTracker {
   /**
    * Returns a unique tag for a command that is about to run, so that its process can be found after a lost connection.
    */
-  mark(request: RunRequest): string;
+  mark(request: RunCommandRequest): string;
   /** Records that the connection to a marked command was lost, so the command may still be running. */
   lost(mark: string): void;
   /**
    * Checks whether a matching command is still running from an earlier run or a lost connection. Returns whether this
    * project or another one started it, or undefined if there is no match.
    */
-  findOwner(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
+  findOwner(requests: readonly RunCommandRequest[]): Promise<CommandOwnerProject | undefined>;
 }
 
 /**
@@ -37,9 +37,9 @@ export function createOrphanTracker(
   query: (script: Script) => Promise<CommandResult>,
 ): OrphanTracker {
   const lost = new Set<string>();
-  let cachedOrphans: Promise<readonly RunningMark[]> | undefined;
+  let cachedOrphans: Promise<readonly RunningCommandMarker[]> | undefined;
 
-  const listOrphans = (): Promise<readonly RunningMark[]> => {
+  const listOrphans = (): Promise<readonly RunningCommandMarker[]> => {
     const listing = query(listMarks).then(({ stdout }) =>
       parseMarks(stdout).filter((one) => one.run !== run || lost.has(one.mark)),
     );

@@ -12,7 +12,7 @@ export interface ResultCollector {
   bufferedBytes(): number;
 }
 
-export interface ResultEvents {
+export interface ResultCollectorEvents {
   /** Checks whether the request `id` is still pending. Marks for other IDs are ignored. */
   expects(id: number): boolean;
   /** Called when the host has started a request. */
@@ -28,7 +28,7 @@ export const slowLabel = "-a";
 const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
 /** Creates a collector that reports a result as soon as the END marks of both streams have arrived. */
-export function createResultCollector(events: ResultEvents): ResultCollector {
+export function createResultCollector(events: ResultCollectorEvents): ResultCollector {
   const stdout = new Map<number, { readonly status: number; readonly content: Buffer }>();
   const stderr = new Map<number, Buffer>();
   /** The stdout that the current request printed before it announced a slow operation. */

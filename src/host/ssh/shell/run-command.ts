@@ -8,12 +8,12 @@ import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { excessOutputError, HostError, UnresponsiveHostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { type CommandResult, maxResponseBytes, type RunRequest } from "../session.ts";
+import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
 import { feedStdin } from "./feed-stdin.ts";
 import { createResultCollector } from "./result-collector.ts";
-import type { OpenChannel, Shell } from "./shell.ts";
+import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
-import type { Environment, Input } from "./shell-lines.ts";
+import type { ShellEnvironmentSetup, StdinSource } from "./shell-lines.ts";
 import { inOwnShell, inSubshell, requestLine, withInputLength, withTimeLimit } from "./shell-lines.ts";
 
 /** If a command exits without printing its END markers, its output is considered complete after this much silence. */
@@ -27,8 +27,8 @@ const jitterMs = 500;
 /** The exit status after SIGKILL, which the timeout watcher sends. */
 const killedStatus = 128 + 9;
 
-export interface RunOptions {
-  readonly environment: Environment;
+export interface RunCommandOptions {
+  readonly environment: ShellEnvironmentSetup;
   readonly terminal: boolean;
   /** The operation mark by which the command can be found on the host later (see `operation-mark.ts`). */
   readonly mark?: string | undefined;
@@ -42,10 +42,10 @@ export interface RunOptions {
  *   `closed`
  */
 export async function runCommand(
-  open: OpenChannel,
+  open: ChannelOpener,
   login: Login,
-  request: RunRequest,
-  options: RunOptions,
+  request: RunCommandRequest,
+  options: RunCommandOptions,
 ): Promise<CommandResult> {
   const input = request.stdin ? "channel" : "nothing";
   const { terminal, mark } = options;
@@ -124,21 +124,25 @@ export async function runCommand(
   }
 }
 
-interface LineSettings {
-  readonly environment: Environment;
+interface CommandLineSettings {
+  readonly environment: ShellEnvironmentSetup;
   /** The timeout in seconds, or 0 for no limit. */
   readonly limit: number;
   readonly mark: string | undefined;
 }
 
-function buildCommandLine(script: string, input: Input, { environment, limit, mark }: LineSettings): string {
+function buildCommandLine(
+  script: string,
+  input: StdinSource,
+  { environment, limit, mark }: CommandLineSettings,
+): string {
   if (limit > 0) return withTimeLimit(script, input, limit, mark);
   return environment === "facts" && mark === undefined
     ? inSubshell(script, input)
     : inOwnShell(script, input, mark);
 }
 
-const inputSize = ({ stdin, stdinSize }: RunRequest): number =>
+const inputSize = ({ stdin, stdinSize }: RunCommandRequest): number =>
   Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
 function outputLimitError({ host }: Login, isBuiltIn: boolean): HostError {

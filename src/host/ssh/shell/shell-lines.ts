@@ -18,7 +18,7 @@ import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts"
 const sbin = "/usr/local/sbin:/usr/sbin:/sbin";
 
 /** How a shell's environment is set before its first request. */
-export type Environment =
+export type ShellEnvironmentSetup =
   /**
    * The environment for built-in scripts: the C locale, a fixed umask, and `/` as the working directory so that no
    * mount is kept busy.
@@ -37,7 +37,7 @@ export type Environment =
 export function bootstrapLine(
   nonce: string,
   login: Login,
-  environment: Environment,
+  environment: ShellEnvironmentSetup,
   dialogue = false,
 ): string {
   const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
@@ -57,7 +57,7 @@ export function isPlainUser(name: string): boolean {
 }
 
 /** Returns the first line for a new shell, which sets up the environment and prints the `-s` mark on both streams. */
-export function prologue(token: string, environment: Environment): string {
+export function prologue(token: string, environment: ShellEnvironmentSetup): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
   const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
   const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
@@ -66,7 +66,7 @@ export function prologue(token: string, environment: Environment): string {
 }
 
 /** The source of a script's standard input. */
-export type Input =
+export type StdinSource =
   /** The input is empty. */
   | "nothing"
   /** The input is the data that is sent on the channel after the BEGIN mark. */
@@ -112,7 +112,7 @@ export const toEvalCommand = (script: string): string => `eval ${quote(` ${scrip
  * Returns a command that runs a built-in script in a subshell, which isolates `exit`, `cd`, variables and syntax
  * errors.
  */
-export function inSubshell(script: string, input: Input): string {
+export function inSubshell(script: string, input: StdinSource): string {
   return `( ${toEvalCommand(script)} )${input === "nothing" ? " </dev/null" : ""}`;
 }
 
@@ -121,7 +121,7 @@ export function inSubshell(script: string, input: Input): string {
  * script is piped from a builtin and never appears in an argument. The command's input is passed on descriptor 3.
  * @param mark the operation mark. It is set on a parent shell, so it survives an `exec` in the script.
  */
-export function inOwnShell(script: string, input: Input, mark?: string): string {
+export function inOwnShell(script: string, input: StdinSource, mark?: string): string {
   const run = `/bin/sh -c ${quote(readAndEval)}`;
   return pipeScript(script, input, mark === undefined ? run : markedShell(mark, "", `${run}; exit $?`));
 }
@@ -133,7 +133,7 @@ export function inOwnShell(script: string, input: Input, mark?: string): string 
  * because background jobs ignore SIGINT. The supervisor traps signals so that it can cancel the watchdog even if the
  * script runs `kill 0`.
  */
-export function withTimeLimit(script: string, input: Input, seconds: number, mark?: string): string {
+export function withTimeLimit(script: string, input: StdinSource, seconds: number, mark?: string): string {
   const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
   const run = `trap : HUP INT QUIT TERM; /bin/sh -c ${quote(readAndEval)}; conn3x_r=$?`;
   const inner = `${findSetsid}; ${watcher}; ${run}; ${endWatcher}; exit $conn3x_r`;
@@ -149,7 +149,7 @@ export function withTimeLimit(script: string, input: Input, seconds: number, mar
 const markedShell = (mark: string, prefix: string, text: string): string =>
   `${markVariable}=${mark} ${prefix} /bin/sh -c ${quote(`unset ${markVariable}; ${text}`)}`;
 
-function pipeScript(script: string, input: Input, shell: string): string {
+function pipeScript(script: string, input: StdinSource, shell: string): string {
   return `{ printf %s ${quote(script)} | ${shell}; } 3<${input === "nothing" ? "/dev/null" : "&0"}`;
 }
 

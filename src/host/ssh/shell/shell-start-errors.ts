@@ -47,14 +47,14 @@ export function shellStartError(login: Login, end: ShellStartFailure): HostError
 }
 
 /** A recognisable way in which sshd or a login program refuses to start a shell. */
-interface KnownFailure {
+interface ShellStartFailurePattern {
   matches(messages: string, status: number | undefined): boolean;
   readonly code: HostErrorCode;
   message(login: Login): string;
   advice(login: Login): string;
 }
 
-const knownFailures: readonly KnownFailure[] = [
+const knownFailures: readonly ShellStartFailurePattern[] = [
   {
     // These messages come from sshd's session.c and pam_unix(8).
     matches: (messages) =>

@@ -7,9 +7,9 @@ import { deferred, toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { ShellEvents, Stream } from "./mark-reader.ts";
+import type { OutputStreamName, ShellEvents } from "./mark-reader.ts";
 import { createMarkReader } from "./mark-reader.ts";
-import { bootstrapLine, type Environment } from "./shell-lines.ts";
+import { bootstrapLine, type ShellEnvironmentSetup } from "./shell-lines.ts";
 import { shellStartError } from "./shell-start-errors.ts";
 
 export interface ShellStartup {
@@ -26,7 +26,7 @@ export interface ShellStartup {
   /** Stops reporting events. */
   leave(): void;
   /** Returns the output that has arrived on stdout or stderr since the last marker line. */
-  rest(stream: Stream): Buffer;
+  rest(stream: OutputStreamName): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
   /** Returns the total number of bytes received. */
@@ -44,9 +44,9 @@ const maxStartupBytes = 256 * 1024;
 const exitGraceMs = 300;
 
 /** The settings for starting a shell on a channel. */
-export interface StartupSettings {
+export interface ShellStartupSettings {
   readonly login: Login;
-  readonly environment: Environment;
+  readonly environment: ShellEnvironmentSetup;
   /** Whether the channel has a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;
   /** The line that the login shell echoes first. */
@@ -55,7 +55,7 @@ export interface StartupSettings {
   readonly token: string;
 }
 
-export function createShellStartup(settings: StartupSettings, events: ShellEvents): ShellStartup {
+export function createShellStartup(settings: ShellStartupSettings, events: ShellEvents): ShellStartup {
   const { login, environment, terminal, nonce, token } = settings;
   const ready = deferred<void>();
   const up = deferred<void>();
@@ -114,7 +114,7 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
     stage = "become";
     if (!terminal) channel?.write(Buffer.from(`${dialogue.command}\n`));
   });
-  const onMark = (stream: Stream, content: Buffer, label: string): void => {
+  const onMark = (stream: OutputStreamName, content: Buffer, label: string): void => {
     // stdout and stderr are not synchronised, so one may deliver a whole result before the other delivers its start-up
     // marker.
     if (executed[stream]) return void events.mark(stream, content, label);
@@ -128,13 +128,13 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
    * Determines whether a marker belongs to stdout or stderr when a terminal has merged them. The second start-up marker
    * (`-s`) and END markers without an exit status belong to stderr.
    */
-  const streamOf = (stream: Stream, label: string): Stream =>
+  const streamOf = (stream: OutputStreamName, label: string): OutputStreamName =>
     terminal && (/^-e\d+$/.test(label) || (label === "-s" && executed.stdout)) ? "stderr" : stream;
-  const reader = (stream: Stream) =>
+  const reader = (stream: OutputStreamName) =>
     createMarkReader(token, (content, label) => onMark(streamOf(stream, label), content, label));
   const readers = { stdout: reader("stdout"), stderr: reader("stderr") };
 
-  const onData = (stream: Stream, chunk: Buffer): void => {
+  const onData = (stream: OutputStreamName, chunk: Buffer): void => {
     lastActivity = performance.now();
     received += chunk.length;
     if (stage === "over") return;
@@ -154,7 +154,7 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
     if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) events.flooded();
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";
-  const dispatch = (stream: Stream, chunk: Buffer): void => {
+  const dispatch = (stream: OutputStreamName, chunk: Buffer): void => {
     if (stage === "become") return void dialogue?.push(stream, chunk);
     if (stage !== "login" || stream === "stderr") return void readers[stream].push(chunk);
     greeting.push(chunk);

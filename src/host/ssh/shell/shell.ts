@@ -7,8 +7,8 @@ import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { ShellEvents, Stream } from "./mark-reader.ts";
-import type { Environment } from "./shell-lines.ts";
+import type { OutputStreamName, ShellEvents } from "./mark-reader.ts";
+import type { ShellEnvironmentSetup } from "./shell-lines.ts";
 import { isPlainUser, prologue } from "./shell-lines.ts";
 import { createShellStartup } from "./shell-startup.ts";
 
@@ -27,7 +27,7 @@ export interface Shell {
   end(): void;
   close(): void;
   /** Returns the output that has arrived on stdout or stderr since the last marker line. */
-  rest(stream: Stream): Buffer;
+  rest(stream: OutputStreamName): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
   /** Returns the total number of bytes received. */
@@ -35,11 +35,11 @@ export interface Shell {
 }
 
 /** Opens a channel that executes a command line. */
-export type OpenChannel = (command: string, events: ChannelEvents, terminal?: boolean) => Promise<Channel>;
+export type ChannelOpener = (command: string, events: ChannelEvents, terminal?: boolean) => Promise<Channel>;
 
 /** The options for a new shell. */
 export interface ShellSettings {
-  readonly environment: Environment;
+  readonly environment: ShellEnvironmentSetup;
   /** Whether the shell runs on a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;
 }
@@ -51,7 +51,7 @@ export interface ShellSettings {
  *   if the become password is missing or rejected, or any error from `open`
  */
 export async function openShell(
-  open: OpenChannel,
+  open: ChannelOpener,
   login: Login,
   { environment, terminal }: ShellSettings,
   events: ShellEvents,

@@ -31,7 +31,7 @@ export type HostEvent = { readonly host: string } & (
 export interface RequestEvent {
   /** The sequence number of the request within its session. */
   readonly id: number;
-  readonly request: RequestKind;
+  readonly request: HostRequestKind;
   /** A short description of the request for the log. */
   readonly purpose?: string;
   readonly text: string;
@@ -40,7 +40,7 @@ export interface RequestEvent {
 /** The log entry for the outcome of the request with the same `id`. */
 export interface ResponseEvent {
   readonly id: number;
-  readonly request: RequestKind;
+  readonly request: HostRequestKind;
   readonly milliseconds: number;
   /** The exit status of the command. */
   readonly status?: number;
@@ -54,16 +54,16 @@ export interface ResponseEvent {
  * The type of a request: `facts` for the fact shell, `script` for a built-in script on a separate channel, `command`
  * for a user's command, and `file` for an upload.
  */
-export type RequestKind = "facts" | "script" | "command" | "file";
+export type HostRequestKind = "facts" | "script" | "command" | "file";
 
 /** Returns the name of a login's host in events. */
 export const hostLogName = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
 
-export type ReportHostEvent = (event: HostEvent) => void;
+export type HostEventReporter = (event: HostEvent) => void;
 
 /** The options for tracing the communication with hosts. */
-export interface Tracing {
-  readonly report: ReportHostEvent;
+export interface HostTracingOptions {
+  readonly report: HostEventReporter;
   /** Returns the log name of a login's host, or undefined if it is unknown. */
   readonly nameOf?: (login: Login) => string | undefined;
   /** Whether user-supplied commands and their output are omitted, because they may contain unidentified secrets. */

@@ -2,14 +2,14 @@
 import { StringDecoder } from "node:string_decoder";
 import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
-import type { CommandResult, FilePut, LogOptions, RunRequest } from "../session.ts";
-import { type HostEvent, hostLogName, type RequestKind } from "./host-event.ts";
+import type { CommandResult, FileUploadRequest, RequestLogOptions, RunCommandRequest } from "../session.ts";
+import { type HostEvent, type HostRequestKind, hostLogName } from "./host-event.ts";
 import { describeError } from "./traced-transport.ts";
 
 const hiddenRequest = "(not shown: may contain sensitive values)";
 
 /** The log options that hide a request and its output because they may contain a secret. */
-export const hiddenFromLog: LogOptions = { text: hiddenRequest, output: () => hiddenRequest };
+export const hiddenFromLog: RequestLogOptions = { text: hiddenRequest, output: () => hiddenRequest };
 
 /** The maximum number of bytes of a stream that are decoded, and the maximum number of characters that are logged. */
 const maxLoggedBytes = 64 * 1024;
@@ -32,9 +32,9 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
 
   /** Reports a request before and after `work`. */
   const traceRequest = async <T>(
-    request: RequestKind,
+    request: HostRequestKind,
     text: string,
-    { purpose, output = unchangedText, ...written }: LogOptions,
+    { purpose, output = unchangedText, ...written }: RequestLogOptions,
     work: () => Promise<T>,
     toCommandResult: (result: T) => Partial<CommandResult>,
   ): Promise<T> => {
@@ -77,7 +77,10 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
       ? `${text.slice(0, maxLoggedCharacters)}\n… (${bytes.length} bytes in total)`
       : text;
   };
-  const effectiveLogOptions = (written: LogOptions | undefined, isUserCommand: boolean): LogOptions =>
+  const effectiveLogOptions = (
+    written: RequestLogOptions | undefined,
+    isUserCommand: boolean,
+  ): RequestLogOptions =>
     isUserCommand && tracing.hidesCommands()
       ? { ...hiddenFromLog, ...(written?.purpose && { purpose: written.purpose }) }
       : (written ?? {});
@@ -141,7 +144,7 @@ const isValidationError = (error: unknown): boolean => error instanceof HostErro
 const unchangedText = (text: string): string => text;
 const unchangedResult = (result: CommandResult): CommandResult => result;
 
-const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string): string => {
+const withSettings = ({ stdin, stdinSize, timeout }: RunCommandRequest, script: string): string => {
   const size = Buffer.isBuffer(stdin) ? stdin.length : stdinSize;
   const notes = [
     ...(stdin === undefined ? [] : [`# with ${size ?? "an unknown number of"} bytes on standard input`]),
@@ -151,13 +154,13 @@ const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string)
 };
 
 /** Hides the validation command of a file write in the log, along with its output, if the log options require it. */
-const hideValidation = (request: FilePut, written: LogOptions): LogOptions =>
+const hideValidation = (request: FileUploadRequest, written: RequestLogOptions): RequestLogOptions =>
   written.text === hiddenFromLog.text
     ? { ...written, text: describePut({ ...request, validate: "a hidden command" }) }
     : written;
 
 /** Describes a file write for the log, without the content or its hash. */
-function describePut(request: FilePut): string {
+function describePut(request: FileUploadRequest): string {
   const { path, content, mode, owner, group, follow, validate, backup, inPlace } = request;
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return [

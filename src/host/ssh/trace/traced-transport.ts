@@ -4,9 +4,9 @@
 import { describeErrorLocation } from "../../../diagnostics/internal-error.ts";
 import { HostError } from "../host-error.ts";
 import { ChannelRefusedError, type Connection, type Transport } from "../transport/transport.ts";
-import { hostLogName, type ReportHostEvent } from "./host-event.ts";
+import { type HostEventReporter, hostLogName } from "./host-event.ts";
 
-export const tracedTransport = (transport: Transport, report: ReportHostEvent): Transport => ({
+export const tracedTransport = (transport: Transport, report: HostEventReporter): Transport => ({
   async connect(login, signal) {
     const { address, port, user, become, becomeUser, becomeMethod } = login;
     const host = hostLogName(login);
@@ -28,7 +28,7 @@ export const tracedTransport = (transport: Transport, report: ReportHostEvent): 
   },
 });
 
-const tracedConnection = (connection: Connection, host: string, report: ReportHostEvent): Connection => ({
+const tracedConnection = (connection: Connection, host: string, report: HostEventReporter): Connection => ({
   ...connection,
   async open(command, events, terminal) {
     const began = performance.now();

@@ -57,12 +57,14 @@ export function probeHostCertificate(
   }).finally(() => stream.destroy());
 }
 
-type NameList = { readonly array: readonly string[] };
-type Direction = Readonly<Record<string, NameList>>;
+type AlgorithmNameList = { readonly array: readonly string[] };
+type Direction = Readonly<Record<string, AlgorithmNameList>>;
 
 /** The part of `ssh2`'s internal KEXINIT message that is needed to build another one. */
 interface KexInitMessage {
-  readonly lists: Readonly<Record<"kex" | "serverHostKey", NameList> & Record<"cs" | "sc", Direction>>;
+  readonly lists: Readonly<
+    Record<"kex" | "serverHostKey", AlgorithmNameList> & Record<"cs" | "sc", Direction>
+  >;
   readonly constructor: new (lists: unknown) => KexInitMessage;
 }
 

@@ -25,7 +25,7 @@ const pollIntervalMs = 50;
 const maxWaitMs = 60_000;
 
 /** A session whose connection can be closed to make room for another. */
-export interface ConnectionHolder {
+export interface EvictableSession {
   readonly login: Login;
   /** Closes the connection if it is idle, and returns whether it did. */
   closeIfIdle(): Promise<boolean>;
@@ -34,7 +34,7 @@ export interface ConnectionHolder {
 export interface ConnectionLimiter {
   readonly transport: Transport;
   /** Returns the sessions that use the transport, in the order in which their connections should be closed. */
-  holders: () => Iterable<ConnectionHolder>;
+  holders: () => Iterable<EvictableSession>;
 }
 
 /** Returns the process's soft limit on open files, or Infinity if it is unknown. */

@@ -2,14 +2,14 @@
 import { needsDialogue } from "../auth/become-dialogue.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadBudget } from "../read-budget.ts";
+import type { ReadTimeBudget } from "../read-budget.ts";
 import type { ChannelPool } from "../shell/channel-pool.ts";
 import { createChannelPool } from "../shell/channel-pool.ts";
 import type { FactRequest, FactShell } from "../shell/fact-shell.ts";
 import { openFactShell } from "../shell/fact-shell.ts";
 import type { Transport } from "./transport.ts";
 
-export interface HostLink {
+export interface ReconnectingConnection {
   /**
    * Returns the channel pool, and connects if necessary.
    * @throws HostError if the login fails
@@ -39,7 +39,7 @@ interface ActiveConnection {
   readonly stop: AbortController;
 }
 
-export interface LinkEvents {
+export interface ConnectionLifecycleEvents {
   /** Called when a channel has been opened. */
   channel(): void;
   /**
@@ -58,9 +58,9 @@ export interface LinkEvents {
 export function createHostLink(
   login: Login,
   transport: Transport,
-  time: ReadBudget,
-  events: LinkEvents,
-): HostLink {
+  time: ReadTimeBudget,
+  events: ConnectionLifecycleEvents,
+): ReconnectingConnection {
   let line: ActiveConnection | undefined;
   // doas reads passwords from a terminal only.
   let terminal = needsDialogue(login, false) && login.becomeMethod === "doas";

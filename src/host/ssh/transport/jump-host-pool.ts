@@ -2,9 +2,9 @@
  * @module Shares one connection to each jump host among all logins that use it. The connection is closed when the last
  * login releases it.
  */
-import { deferred, type RefCounted, retain } from "../concurrency.ts";
+import { deferred, type RefCountedResource, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { JumpPath } from "./jump-path.ts";
+import type { JumpHostRoute } from "./jump-path.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 
 /** A reference to a shared jump host connection, which keeps the connection open until it is released. */
@@ -19,10 +19,10 @@ export interface JumpHostPool {
    * Returns a lease on the connection to a jump host, and connects if necessary.
    * @throws HostError if the login fails, or with code `closed` if the signal is aborted first
    */
-  acquire(jumpPath: JumpPath, signal: AbortSignal): Promise<JumpHostLease>;
+  acquire(jumpPath: JumpHostRoute, signal: AbortSignal): Promise<JumpHostLease>;
 }
 
-interface SharedConnection extends RefCounted {
+interface SharedJumpHostConnection extends RefCountedResource {
   readonly connection: Promise<Ssh2Connection>;
   readonly stop: AbortController;
 }
@@ -32,13 +32,13 @@ interface SharedConnection extends RefCounted {
  * @param connect logs in to a jump host along its own jump path
  */
 export function createJumpHostPool(
-  connect: (jumpPath: JumpPath, signal: AbortSignal) => Promise<Ssh2Connection>,
+  connect: (jumpPath: JumpHostRoute, signal: AbortSignal) => Promise<Ssh2Connection>,
 ): JumpHostPool {
-  const open = new Map<string, SharedConnection>();
+  const open = new Map<string, SharedJumpHostConnection>();
 
-  const start = (key: string, jumpPath: JumpPath): SharedConnection => {
+  const start = (key: string, jumpPath: JumpHostRoute): SharedJumpHostConnection => {
     const stop = new AbortController();
-    const shared: SharedConnection = { connection: connect(jumpPath, stop.signal), stop, users: 0 };
+    const shared: SharedJumpHostConnection = { connection: connect(jumpPath, stop.signal), stop, users: 0 };
     const forget = (): void => {
       if (open.get(key) === shared) open.delete(key);
     };
@@ -77,7 +77,7 @@ interface AbortWatcher {
   forget(): void;
 }
 
-function watchAbort(signal: AbortSignal, { login }: JumpPath): AbortWatcher {
+function watchAbort(signal: AbortSignal, { login }: JumpHostRoute): AbortWatcher {
   const { promise, reject } = deferred<never>();
   const abort = (): void =>
     reject(new HostError("closed", login.host, `The attempt to connect to ${login.host} was cancelled`));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../login/login.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
-import { type JumpPath, resolveJumpPath } from "./jump-path.ts";
+import { type JumpHostRoute, resolveJumpPath } from "./jump-path.ts";
 
 let directory: string;
 beforeAll(() => {
@@ -12,7 +12,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function resolvePath(config: string, changes: Partial<Login> = {}): Promise<JumpPath> {
+function resolvePath(config: string, changes: Partial<Login> = {}): Promise<JumpHostRoute> {
   const sshConfigFile = join(directory, "config");
   writeFileSync(sshConfigFile, config);
   return resolveJumpPath(
@@ -21,12 +21,12 @@ function resolvePath(config: string, changes: Partial<Login> = {}): Promise<Jump
 }
 
 /** Returns `user@address:port` for each hop, from the target host back to the controller. */
-function listHops({ login, via }: JumpPath): string[] {
+function listHops({ login, via }: JumpHostRoute): string[] {
   const here = `${login.user}@${login.address}:${login.port}`;
   if (via === "network") return [here];
   return "command" in via ? [here, via.command] : [here, ...listHops(via.jumpHost)];
 }
-const previousHop = ({ via }: JumpPath): JumpPath => {
+const previousHop = ({ via }: JumpHostRoute): JumpHostRoute => {
   if (via === "network" || !("jumpHost" in via)) return expect.fail("there should be a hop");
   return via.jumpHost;
 };

@@ -9,9 +9,9 @@ import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, Login } from "../login/login.ts";
 
 /** The effective login of a host and the route by which the host is reached. */
-export interface JumpPath {
+export interface JumpHostRoute {
   readonly login: EffectiveLogin;
-  readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpPath };
+  readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpHostRoute };
 }
 
 /**
@@ -24,7 +24,7 @@ const maxPathLength = 10;
  * Looks up the settings of the host and of each of its jump hosts.
  * @throws HostError with code `login_settings`, also when a jump path passes the same host twice
  */
-export function resolveJumpPath(login: Login): Promise<JumpPath> {
+export function resolveJumpPath(login: Login): Promise<JumpHostRoute> {
   return resolveHop(login, []);
 }
 
@@ -33,7 +33,11 @@ export function resolveJumpPath(login: Login): Promise<JumpPath> {
  * @param trail the `user@address:port` of each host that has been resolved so far, starting with the target
  * @param declaringLogin the login that declared the preceding jump hosts, from which they inherit omitted settings
  */
-async function resolveHop(login: Login, trail: readonly string[], declaringLogin = login): Promise<JumpPath> {
+async function resolveHop(
+  login: Login,
+  trail: readonly string[],
+  declaringLogin = login,
+): Promise<JumpHostRoute> {
   const reached = await loadEffectiveLogin(login);
   const here = `${reached.user}@${reached.address}:${reached.port}`;
   const visited = [...trail, here];

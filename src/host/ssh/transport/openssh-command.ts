@@ -27,7 +27,7 @@ export interface OpensshCommand {
 export const jumpHostFailurePrefix = "conn3x: on the way: ";
 
 /** The services that are needed to prepare an `ssh` command. */
-export interface CommandDependencies {
+export interface OpensshCommandDependencies {
   readonly agents: PrivateAgentPool;
   readonly passphrases: PassphraseProvider | undefined;
   /** Called for each host on the path for which weak algorithms are allowed. */
@@ -42,7 +42,7 @@ export interface CommandDependencies {
 export async function prepareOpensshCommand(
   login: Login,
   directory: string,
-  { agents, passphrases, warn }: CommandDependencies,
+  { agents, passphrases, warn }: OpensshCommandDependencies,
 ): Promise<OpensshCommand> {
   const logins: Login[] = [];
   const leases: AgentLease[] = [];

@@ -79,14 +79,14 @@ export function checkKeyRecorded(login: Login, stderr: string): HostError | unde
   return new HostError("login_settings", login.host, message, "Make sure that the file is writable.");
 }
 
-interface FailureKind {
+interface OpensshFailureKind {
   readonly code: HostErrorCode;
   readonly message: (login: Login) => string;
   /** Whether the last lines of the output are included in the error's advice. */
   readonly detail?: true;
 }
 
-function classifyFailure(login: Login, stderr: string): FailureKind {
+function classifyFailure(login: Login, stderr: string): OpensshFailureKind {
   const isPinned =
     login.hostKey !== undefined && /host key is known|Host key verification failed/.test(stderr);
   if (isPinned || /HOST IDENTIFICATION HAS CHANGED|revoked/i.test(stderr)) {

@@ -8,10 +8,10 @@ import { quote } from "../../shell/script.ts";
 import type { Login } from "../login/login.ts";
 import askpassScript from "./askpass.sh";
 
-type Secrets = Pick<Login, "password" | "passphrase">;
+type LoginSecrets = Pick<Login, "password" | "passphrase">;
 
 /** Checks whether a login has a password or passphrase for the askpass program to provide. */
-export const hasAskpassSecret = ({ password, passphrase }: Secrets): boolean =>
+export const hasAskpassSecret = ({ password, passphrase }: LoginSecrets): boolean =>
   password !== undefined || passphrase !== undefined;
 
 const askpass = `#!/bin/sh\n${askpassScript}\n`;
@@ -25,7 +25,7 @@ export const writeAskpass = (path: string): Promise<void> => writeFile(path, ask
  * Returns the environment variables that make `ssh` use the askpass program.
  * @param logins the secrets of the target host and then of its jump hosts. `CONN3X_HOP` is an index into this list.
  */
-export function askpassEnvironment(program: string, logins: readonly Secrets[]): NodeJS.ProcessEnv {
+export function askpassEnvironment(program: string, logins: readonly LoginSecrets[]): NodeJS.ProcessEnv {
   const variables = logins.flatMap(({ password, passphrase }, index) => [
     [`CONN3X_PASSWORD_${index}`, password ?? ""],
     [`CONN3X_PASSPHRASE_${index}`, passphrase ?? ""],

@@ -15,8 +15,8 @@ import { type EffectiveLogin, loadEffectiveLogin } from "../config/effective-log
 import { HostError, printableExcerpt, tailAtWordBoundary, unresponsiveHostAdvice } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
-import { hostLogName, type ReportHostEvent } from "../trace/host-event.ts";
-import { type CommandDependencies, prepareOpensshCommand } from "./openssh-command.ts";
+import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
+import { type OpensshCommandDependencies, prepareOpensshCommand } from "./openssh-command.ts";
 import { checkKeyRecorded, classifyTransientFailure, opensshError } from "./openssh-errors.ts";
 import { createPrivateAgentPool } from "./private-agent.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
@@ -38,12 +38,12 @@ export function createOpensshTransport(
   options: {
     readonly handshakes?: number;
     readonly passphrases?: PassphraseProvider;
-    readonly report?: ReportHostEvent;
+    readonly report?: HostEventReporter;
     warn?(warning: LoginWarning): void;
   } = {},
 ): Transport {
   const handshakes = createSemaphore(options.handshakes ?? 64);
-  const dependencies: CommandDependencies = {
+  const dependencies: OpensshCommandDependencies = {
     agents: createPrivateAgentPool(),
     passphrases: options.passphrases,
     warn: (text) => options.warn?.({ about: "algorithms", text }),
@@ -81,7 +81,7 @@ export function createOpensshTransport(
 async function startMaster(
   login: Login,
   effective: EffectiveLogin,
-  dependencies: CommandDependencies,
+  dependencies: OpensshCommandDependencies,
   limit: number,
   signal: AbortSignal,
 ): Promise<Connection | string> {

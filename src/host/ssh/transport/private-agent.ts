@@ -9,7 +9,7 @@ import { systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { loadConfiguredKey, normalizeKeyText } from "../auth/private-key.ts";
-import { type RefCounted, retain } from "../concurrency.ts";
+import { type RefCountedResource, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { askpassEnvironment, writeAskpass } from "./openssh-secrets.ts";
@@ -32,7 +32,7 @@ export interface PrivateAgentPool {
 /** The timeout for starting ssh-agent. */
 const startTimeoutMs = 5000;
 
-interface SharedAgent extends RefCounted {
+interface SharedAgent extends RefCountedResource {
   readonly agent: Promise<RunningAgent>;
 }
 

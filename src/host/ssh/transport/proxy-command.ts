@@ -8,14 +8,14 @@ import { tailAtWordBoundary } from "../host-error.ts";
 /** The number of characters of the command's standard error that are kept for messages. */
 const maxStderrLength = 500;
 
-export interface CommandStream {
+export interface ProxyCommandStream {
   readonly stream: Duplex;
   /** Returns the command's exit reason and standard error, or undefined while it is running. */
   exitDetails(): string | undefined;
 }
 
 /** Starts a proxy command. Destroying the stream sends SIGHUP to the command, as `ssh` does. */
-export function startProxyCommand(command: string): CommandStream {
+export function startProxyCommand(command: string): ProxyCommandStream {
   const child = startProgram(process.env.SHELL || "/bin/sh", ["-c", `exec ${command}`], { stdio: "pipe" });
   let stderr = "";
   let end: string | undefined;

@@ -42,10 +42,11 @@ export function captureGreeting(stream: Duplex, reported: (text: string) => void
   stream.on("data", take).prependListener("end", end).prependListener("close", end);
 }
 
-type Handler = (protocol: unknown, ...values: readonly unknown[]) => void;
+type Ssh2MessageHandler = (protocol: unknown, ...values: readonly unknown[]) => void;
 
-const protocolHandlers = (client: Client): Record<string, Handler> | undefined =>
-  (client as unknown as { _protocol?: { _handlers?: Record<string, Handler> } })._protocol?._handlers;
+const protocolHandlers = (client: Client): Record<string, Ssh2MessageHandler> | undefined =>
+  (client as unknown as { _protocol?: { _handlers?: Record<string, Ssh2MessageHandler> } })._protocol
+    ?._handlers;
 
 /**
  * Makes `ssh2` ignore the host keys that sshd announces. `ssh2` would request and verify a signature for each key,

@@ -8,7 +8,7 @@ import type { Channel, ChannelEvents } from "./transport.ts";
 import { ChannelRefusedError } from "./transport.ts";
 
 /** The parts of an `ssh2` connection that its channels use. */
-export interface ChannelContext {
+export interface Ssh2ChannelDependencies {
   readonly client: Client;
   /** The stream that carries the connection. */
   readonly socket: Duplex;
@@ -67,7 +67,7 @@ export const hasTinyPacketSize = (stream: unknown): boolean =>
  *   has ended
  */
 export function openStream(
-  context: ChannelContext,
+  context: Ssh2ChannelDependencies,
   command: string,
   terminal: boolean,
 ): Promise<BufferedStream> {
@@ -97,7 +97,7 @@ export function openStream(
  * Buffers a stream's events until a listener is attached. `ssh2` can emit `exit` and `close` as soon as the channel
  * opens, and emits them only once.
  */
-function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedStream {
+function bufferEvents(stream: ClientChannel, context: Ssh2ChannelDependencies): BufferedStream {
   let deliver: ((event: (events: ChannelEvents) => void) => void) | undefined;
   const early: ((events: ChannelEvents) => void)[] = [];
   let reported = false;
@@ -141,7 +141,11 @@ function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedS
   };
 }
 
-export function wrapStream(early: BufferedStream, events: ChannelEvents, context: ChannelContext): Channel {
+export function wrapStream(
+  early: BufferedStream,
+  events: ChannelEvents,
+  context: Ssh2ChannelDependencies,
+): Channel {
   const { stream, listen } = early;
   let open = true;
   // Delivery starts in the next tick, so that the caller has the channel before the first event.

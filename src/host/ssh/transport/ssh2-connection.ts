@@ -9,9 +9,9 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
   type BufferedStream,
-  type ChannelContext,
   hasTinyPacketSize,
   openStream,
+  type Ssh2ChannelDependencies,
   TerminalRefusedError,
   wrapStream,
 } from "./ssh2-channel.ts";
@@ -86,7 +86,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     fail(why);
   });
 
-  const context: ChannelContext = {
+  const context: Ssh2ChannelDependencies = {
     client,
     socket,
     endError,
@@ -152,7 +152,7 @@ const lostError = (login: EffectiveLogin, reason: string): HostError =>
 const keepaliveTimeoutMessage = "Keepalive timeout";
 
 function openForward(
-  context: ChannelContext,
+  context: Ssh2ChannelDependencies,
   login: EffectiveLogin,
   address: string,
   port: number,

@@ -1,5 +1,5 @@
 /** @module Translates failures of an `ssh2` login attempt into errors for the user. */
-import type { Authentication } from "../auth/authentication.ts";
+import type { AuthenticationState } from "../auth/authentication.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -50,7 +50,7 @@ export function loginTimeoutError(login: Login, { stage, reported }: LoginProgre
 export function closedEarlyError(
   login: Login,
   progress: LoginProgress,
-  authentication: Authentication,
+  authentication: AuthenticationState,
 ): Error {
   if (progress.stage !== "logging in")
     return new HandshakeDroppedError(withServerMessage("connection closed", progress.reported));
@@ -64,7 +64,7 @@ export function translateSsh2Error(
   login: EffectiveLogin,
   progress: LoginProgress,
   error: Ssh2Error,
-  authentication: Authentication,
+  authentication: AuthenticationState,
 ): Error {
   const { stage, reported, algorithms } = progress;
   if (error.code === "ECONNRESET" && stage !== "logging in")

@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import type { AnyAuthMethod, AuthHandlerMiddleware } from "ssh2";
 import ssh2 from "ssh2";
 import { fingerprint, keyType } from "../../shell/ssh-keys.ts";
-import type { Authentication } from "../auth/authentication.ts";
+import type { AuthenticationState } from "../auth/authentication.ts";
 import { createAuthentication } from "../auth/authentication.ts";
 import type { HostKeyPolicy } from "../auth/host-key.ts";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
@@ -37,11 +37,11 @@ export interface ServerStream {
 /**
  * Opens the stream to a host's sshd. It rejects with a HostError, or with a system error for a direct TCP connection.
  */
-export type OpenStream = (signal: AbortSignal) => Promise<ServerStream>;
+export type ServerStreamOpener = (signal: AbortSignal) => Promise<ServerStream>;
 
 /** The options for one login attempt. */
-export interface LoginAttempt {
-  readonly open: OpenStream;
+export interface LoginAttemptOptions {
+  readonly open: ServerStreamOpener;
   /** The host key types to prefer, in addition to the types of the known keys. */
   readonly keyTypes: readonly string[];
   /** The timeout for the whole attempt in milliseconds. */
@@ -54,7 +54,7 @@ export interface LoginAttempt {
 }
 
 /** The mutable state of a login attempt. */
-interface LoginState extends LoginProgress {
+interface LoginAttemptState extends LoginProgress {
   /** The error for a rejected host key, which takes precedence over any error from `ssh2`. */
   refusedKey?: HostError;
   hostKey?: Buffer;
@@ -79,14 +79,14 @@ const [maxDebugLines, maxDebugLineLength] = [32, 2000];
  * Connects to a host and authenticates.
  * @throws HandshakeDroppedError if the connection closed before the key exchange, or HostError for other failures
  */
-export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promise<Ssh2Connection> {
+export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions): Promise<Ssh2Connection> {
   const { signal } = attempt;
   const [policy, authentication] = await Promise.all([loadHostKeyPolicy(login), createAuthentication(login)]);
   const algorithms = offeredAlgorithms(login, [...policy.preferred, ...attempt.keyTypes]);
   const client = new ssh2.Client();
   const outcome = deferred<void>();
   const stop = new AbortController();
-  const progress: LoginState = {
+  const progress: LoginAttemptState = {
     stage: "connecting",
     reported: "",
     banner: "",
@@ -171,7 +171,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promi
 
 /** Opens the stream for a login, after checking the host's certificate on another stream if the policy requires that. */
 async function openChecked(
-  open: OpenStream,
+  open: ServerStreamOpener,
   { checkCertificate }: HostKeyPolicy,
   algorithms: ssh2.Algorithms,
   signal: AbortSignal,
@@ -201,7 +201,7 @@ function toAuthenticatedLogin(
 /** Advances the login stage after the key exchange, and passes the result of the first exchange to `negotiated`. */
 function trackHandshake(
   client: ssh2.Client,
-  progress: LoginState,
+  progress: LoginAttemptState,
   negotiated: (outcome: NegotiatedAlgorithms) => void,
 ): void {
   client.on("handshake", () => {
@@ -214,7 +214,7 @@ function trackHandshake(
 function collectServerMessages(
   client: ssh2.Client,
   { stream }: ServerStream,
-  progress: LoginState,
+  progress: LoginAttemptState,
   expired: () => void,
 ): void {
   const add = (before: string, text: string): string =>
@@ -242,14 +242,16 @@ function collectServerMessages(
  * Returns the error for a rejected host key or a failed proxy command, which is more specific than the error from
  * `ssh2`.
  */
-const findRootCause = (login: EffectiveLogin, { refusedKey, opened }: LoginState): HostError | undefined =>
-  refusedKey ?? proxyCommandError(login, opened);
+const findRootCause = (
+  login: EffectiveLogin,
+  { refusedKey, opened }: LoginAttemptState,
+): HostError | undefined => refusedKey ?? proxyCommandError(login, opened);
 
 const connectConfig = (
   login: EffectiveLogin,
   policy: HostKeyPolicy,
-  { report }: LoginAttempt,
-  progress: LoginState,
+  { report }: LoginAttemptOptions,
+  progress: LoginAttemptState,
 ): ssh2.ConnectConfig => ({
   username: login.user,
   readyTimeout: 0,
@@ -290,7 +292,11 @@ function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefin
 }
 
 /** Creates the `hostVerifier` callback for `ssh2`. It stores the accepted key or the refusal in `progress`. */
-function createHostVerifier(policy: HostKeyPolicy, report: LoginAttempt["report"], progress: LoginState) {
+function createHostVerifier(
+  policy: HostKeyPolicy,
+  report: LoginAttemptOptions["report"],
+  progress: LoginAttemptState,
+) {
   return (key: Buffer): boolean => {
     const refusal = policy.verify(key);
     report?.(`host key ${fingerprint(key)} (${keyType(key)}) ${refusal ? "refused" : "accepted"}`);
@@ -301,10 +307,10 @@ function createHostVerifier(policy: HostKeyPolicy, report: LoginAttempt["report"
 }
 
 function createAuthHandler(
-  authentication: Authentication,
+  authentication: AuthenticationState,
   policy: HostKeyPolicy,
-  progress: LoginState,
-  report: LoginAttempt["report"],
+  progress: LoginAttemptState,
+  report: LoginAttemptOptions["report"],
   failed: (error: unknown) => void,
 ): AuthHandlerMiddleware {
   // The arguments are ignored because `ssh2` does not report the partial success of an agent key.

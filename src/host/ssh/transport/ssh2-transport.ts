@@ -9,14 +9,14 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, programRefusedError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
-import { hostLogName, type ReportHostEvent } from "../trace/host-event.ts";
+import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createJumpHostPool, type JumpHostLease, type JumpHostPool } from "./jump-host-pool.ts";
-import { type JumpPath, resolveJumpPath } from "./jump-path.ts";
+import { type JumpHostRoute, resolveJumpPath } from "./jump-path.ts";
 import { startProxyCommand } from "./proxy-command.ts";
 import { canRetry, retryDelay, wasRefused, withAttemptCount } from "./retries.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 import { HandshakeDroppedError } from "./ssh2-errors.ts";
-import { logIn, type OpenStream, openTcp } from "./ssh2-login.ts";
+import { logIn, openTcp, type ServerStreamOpener } from "./ssh2-login.ts";
 import type { LoginWarning, Transport } from "./transport.ts";
 
 export interface Ssh2TransportOptions {
@@ -27,7 +27,7 @@ export interface Ssh2TransportOptions {
   /** Receives warnings about a login, once per connection. */
   warn?(warning: LoginWarning): void;
   /** Receives progress events for a login, such as host key checks, offered credentials and retries. */
-  readonly report?: ReportHostEvent;
+  readonly report?: HostEventReporter;
 }
 
 /** Creates the `ssh2` transport. No connection is opened until `connect` is called. */
@@ -35,7 +35,7 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
   const handshakes = createSemaphore(options.handshakes ?? 64);
   const jumpHosts = createJumpHostPool((jumpPath, signal) => connectAlongPath(jumpPath, signal));
 
-  const connectAlongPath = async (jumpPath: JumpPath, signal: AbortSignal): Promise<Ssh2Connection> => {
+  const connectAlongPath = async (jumpPath: JumpHostRoute, signal: AbortSignal): Promise<Ssh2Connection> => {
     const { via } = jumpPath;
     if (via !== "network")
       options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
@@ -73,12 +73,15 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
   };
 }
 
-const describeRoute = (via: Exclude<JumpPath["via"], "network">): string =>
+const describeRoute = (via: Exclude<JumpHostRoute["via"], "network">): string =>
   "jumpHost" in via
     ? `connecting through ${via.jumpHost.login.host}`
     : "connecting through the proxy command";
 
-function createStreamOpener({ login, via }: JumpPath, jumpHost: JumpHostLease | undefined): OpenStream {
+function createStreamOpener(
+  { login, via }: JumpHostRoute,
+  jumpHost: JumpHostLease | undefined,
+): ServerStreamOpener {
   if (jumpHost) {
     return async () => ({
       stream: await jumpHost.connection.forward(login.address, login.port).catch((error) => {
@@ -96,7 +99,7 @@ function createStreamOpener({ login, via }: JumpPath, jumpHost: JumpHostLease | 
 async function acquireJumpHost(
   jumpHosts: JumpHostPool,
   login: EffectiveLogin,
-  jumpHost: JumpPath,
+  jumpHost: JumpHostRoute,
   signal: AbortSignal,
 ): Promise<JumpHostLease> {
   try {
@@ -113,7 +116,7 @@ function wrapJumpHostError(login: EffectiveLogin, error: unknown): unknown {
   return new HostError(error.code, login.host, message, error.advice, false, { cause: error });
 }
 
-function collectWarnings({ login, via }: JumpPath): readonly string[] {
+function collectWarnings({ login, via }: JumpHostRoute): readonly string[] {
   return [
     ...login.warnings,
     ...(via !== "network" && "jumpHost" in via ? collectWarnings(via.jumpHost) : []),
@@ -123,7 +126,7 @@ function collectWarnings({ login, via }: JumpPath): readonly string[] {
 /** Logs in, and retries after transient failures until the login's connect timeout expires. */
 async function logInWithRetries(
   login: EffectiveLogin,
-  open: OpenStream,
+  open: ServerStreamOpener,
   signal: AbortSignal,
   { report, warn }: Ssh2TransportOptions,
 ): Promise<Ssh2Connection> {

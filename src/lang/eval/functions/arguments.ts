@@ -11,13 +11,13 @@ import type { PatternError } from "../../regexp/go-regexp.ts";
 import {
   type EagerFunction,
   type FunctionError,
+  type FunctionParameter,
   functionError,
-  type Parameter,
 } from "../function-definition.ts";
 
-export type ParameterFlags = Pick<Parameter, "allowNull" | "allowUnknown" | "allowMarked">;
+export type ParameterFlags = Pick<FunctionParameter, "allowNull" | "allowUnknown" | "allowMarked">;
 
-export const parameter = (name: string, type: Type, flags: ParameterFlags = {}): Parameter => ({
+export const parameter = (name: string, type: Type, flags: ParameterFlags = {}): FunctionParameter => ({
   name,
   type,
   ...flags,
@@ -27,7 +27,7 @@ export const parameter = (name: string, type: Type, flags: ParameterFlags = {}):
 export const passThroughElements: ParameterFlags = { allowUnknown: "inside", allowMarked: "inside" };
 
 /** Declares a collection parameter of any type whose elements are passed to the function unchanged. */
-export const collectionParameter = (name: string): Parameter =>
+export const collectionParameter = (name: string): FunctionParameter =>
   parameter(name, dynamicType, passThroughElements);
 
 /** Creates the error for an argument that is not a valid regular expression. */

@@ -13,7 +13,7 @@ import { characterCount, firstCharacters } from "./characters.ts";
 import { formatFixed, formatGeneral, formatScientific } from "./number-format.ts";
 
 /** A parsed verb in a format string, such as `%-08.3f`. */
-interface Verb {
+interface FormatVerb {
   readonly letter: string;
   readonly flags: string;
   readonly width: number | undefined;
@@ -52,7 +52,7 @@ function formatText(format: string, args: readonly Value[]): string | FunctionEr
       result += "%";
       continue;
     }
-    const verb: Verb = {
+    const verb: FormatVerb = {
       letter,
       flags,
       width: parseOptionalNumber(width),
@@ -96,7 +96,7 @@ function malformedVerbError(format: string, percent: number, raw: string): Funct
   return functionError(`unrecognized format character '${character}' at offset ${offset}`);
 }
 
-function formatArgument(verb: Verb, argument: Value): string | FunctionError {
+function formatArgument(verb: FormatVerb, argument: Value): string | FunctionError {
   if (verb.letter === "v") return formatDefault(verb, argument);
   if (argument.data === null) return unsupportedValueError(verb, "null value cannot be formatted");
   const type =
@@ -114,7 +114,7 @@ function formatArgument(verb: Verb, argument: Value): string | FunctionError {
   );
 }
 
-function unsupportedValueError({ raw, offset }: Verb, problem: string): FunctionError {
+function unsupportedValueError({ raw, offset }: FormatVerb, problem: string): FunctionError {
   return functionError(`unsupported value for ${JSON.stringify(raw)} at ${offset}: ${problem}`);
 }
 
@@ -122,7 +122,7 @@ function unsupportedValueError({ raw, offset }: Verb, problem: string): Function
  * Formats a value for `%v`. Strings and bools are printed plainly, and numbers in their shortest form. Other values,
  * and all values for `%#v`, are printed as JSON.
  */
-function formatDefault(verb: Verb, argument: Value): string | FunctionError {
+function formatDefault(verb: FormatVerb, argument: Value): string | FunctionError {
   const { data } = argument;
   if (!verb.flags.includes("#")) {
     if (typeof data === "string") return padToWidth(verb, truncateToPrecision(verb, data));
@@ -137,7 +137,7 @@ function formatDefault(verb: Verb, argument: Value): string | FunctionError {
   }
 }
 
-function formatNumber(verb: Verb, number: BigFloat): string | FunctionError {
+function formatNumber(verb: FormatVerb, number: BigFloat): string | FunctionError {
   const { letter, precision } = verb;
   const radix = { b: 2, d: 10, o: 8, x: 16, X: 16 }[letter];
   if (radix === undefined)
@@ -158,17 +158,17 @@ function formatFloat(letter: string, number: BigFloat, precision: number | undef
   return letter === lower ? output : output.toUpperCase();
 }
 
-function addSign({ flags }: Verb, number: BigFloat, formatted: string): string {
+function addSign({ flags }: FormatVerb, number: BigFloat, formatted: string): string {
   if (number.sign < 0 || formatted.startsWith("+")) return formatted;
   return flags.includes("+") ? `+${formatted}` : flags.includes(" ") ? ` ${formatted}` : formatted;
 }
 
 /** Truncates a string to the number of characters that the verb's precision specifies. */
-function truncateToPrecision({ precision }: Verb, value: string): string {
+function truncateToPrecision({ precision }: FormatVerb, value: string): string {
   return precision === undefined ? value : firstCharacters(value, precision);
 }
 
-function padToWidth({ flags, width }: Verb, value: string): string {
+function padToWidth({ flags, width }: FormatVerb, value: string): string {
   const missing = (width ?? 0) - characterCount(value);
   if (missing <= 0) return value;
   if (flags.includes("-")) return value + " ".repeat(missing);

@@ -8,12 +8,12 @@ import { unify } from "../../../values/unify.ts";
 import {
   isUnknown,
   listValue,
-  type Mark,
   numberValue,
   tupleValue,
   Unknown,
   unknownValue,
   type Value,
+  type ValueMark,
 } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
@@ -113,7 +113,7 @@ const flatten: EagerFunction = {
       : functionError("can only flatten lists, sets and tuples", 0),
   call: ([list]) => {
     const flat: Value[] = [];
-    const marks = new Set<Mark>();
+    const marks = new Set<ValueMark>();
     if (flattenInto(list!, flat, marks)) return withMarks(tupleValue(flat), marks);
     // The length of the result is unknown, so the whole result is marked as sensitive if any element is.
     return withMarks(unknownValue(dynamicType), marksDeep(list!));
@@ -124,7 +124,7 @@ const flatten: EagerFunction = {
  * Appends the flattened elements of a value to `flat`, and adds the marks of nested sequences to `marks`. Returns false
  * if the number of elements is unknown.
  */
-function flattenInto(value: Value, flat: Value[], marks: Set<Mark>): boolean {
+function flattenInto(value: Value, flat: Value[], marks: Set<ValueMark>): boolean {
   if (isSetOfUnknownSize(value)) return false;
   for (const inner of elements(value)) {
     if (isCollection(inner) && isUnknown(inner)) return false;
@@ -220,7 +220,7 @@ const range: EagerFunction = {
   },
 };
 
-interface Bounds {
+interface RangeBounds {
   readonly start: BigFloat;
   readonly limit: BigFloat;
   readonly step: BigFloat;
@@ -230,7 +230,7 @@ interface Bounds {
  * Derives the start, limit and step from the arguments of `range`. The default step is 1, or -1 if the limit is below
  * the start.
  */
-function rangeBounds(args: readonly BigFloat[]): Bounds | FunctionError {
+function rangeBounds(args: readonly BigFloat[]): RangeBounds | FunctionError {
   const [first, second, third] = args;
   if (first === undefined || args.length > 3) {
     return functionError("must have one, two, or three arguments");

@@ -12,11 +12,11 @@ import {
 import { integerArgument, numberArgument, parameter, stringArgument, stringFunction } from "./arguments.ts";
 
 /** An IP network, which consists of an address with all host bits cleared and a prefix length in bits. */
-interface Network extends IpAddress {
+interface IpNetwork extends IpAddress {
   readonly prefix: number;
 }
 
-function parseNetwork(cidr: string): Network | FunctionError {
+function parseNetwork(cidr: string): IpNetwork | FunctionError {
   const [, host = "", length = ""] = /^([^/]+)\/(\d{1,3})$/.exec(cidr) ?? [];
   const address = parseIpAddress(host);
   const prefix = Number(length);
@@ -27,7 +27,7 @@ function parseNetwork(cidr: string): Network | FunctionError {
 }
 
 /** Converts an IPv4-mapped IPv6 network to the equivalent IPv4 network. Other networks are returned unchanged. */
-function unmapIpv4(network: Network): Network {
+function unmapIpv4(network: IpNetwork): IpNetwork {
   const isMapped = network.bits === 128 && network.prefix >= 96 && network.value >> 32n === 0xffffn;
   return isMapped ? { bits: 32, value: network.value & 0xffff_ffffn, prefix: network.prefix - 96 } : network;
 }
@@ -37,7 +37,7 @@ function clearHostBits({ value, bits }: IpAddress, prefix: number): IpAddress {
   return { bits, value: (value >> hostBits) << hostBits };
 }
 
-const formatNetwork = (network: Network): string => `${formatIpAddress(network)}/${network.prefix}`;
+const formatNetwork = (network: IpNetwork): string => `${formatIpAddress(network)}/${network.prefix}`;
 
 function cidrhost(cidr: string, host: bigint): string | FunctionError {
   const network = parseNetwork(cidr);
@@ -76,7 +76,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
   const network = parseNetwork(cidr);
   if (isFunctionError(network)) return network;
   const end = network.value + (1n << BigInt(network.bits - network.prefix));
-  const subnets: Network[] = [];
+  const subnets: IpNetwork[] = [];
   let free = network.value;
   for (const [i, size] of sizes.entries()) {
     const newBits = integerArgument(size, i + 1);

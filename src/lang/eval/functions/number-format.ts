@@ -3,13 +3,13 @@ import type { BigFloat } from "../../../values/big-float.ts";
 import { stripTrailingZeros } from "../../../values/binary-decimal.ts";
 
 /** A number in decimal form, whose magnitude is `0.DIGITS × 10^point`. */
-interface Decimal {
+interface DecimalDigits {
   readonly negative: boolean;
   readonly digits: string;
   readonly point: number;
 }
 
-function toDecimal(number: BigFloat, exact: boolean): Decimal {
+function toDecimal(number: BigFloat, exact: boolean): DecimalDigits {
   const written = exact ? number.toExactString() : number.toString();
   const [whole = "", fraction = ""] = written.replace("-", "").split(".");
   const all = whole + fraction;
@@ -19,7 +19,7 @@ function toDecimal(number: BigFloat, exact: boolean): Decimal {
 }
 
 /** Rounds a decimal to `count` significant digits. Ties round to even. */
-function roundDigits(decimal: Decimal, count: number): Decimal {
+function roundDigits(decimal: DecimalDigits, count: number): DecimalDigits {
   const { digits, point } = decimal;
   if (count >= digits.length) return decimal;
   if (count < 0) return { ...decimal, digits: "", point: 1 };
@@ -32,7 +32,7 @@ function roundDigits(decimal: Decimal, count: number): Decimal {
   return trimTrailingZeros({ ...decimal, digits: up, point: point + (up.length > count ? 1 : 0) });
 }
 
-function trimTrailingZeros(decimal: Decimal): Decimal {
+function trimTrailingZeros(decimal: DecimalDigits): DecimalDigits {
   const digits = stripTrailingZeros(decimal.digits);
   return { ...decimal, digits, point: digits === "" ? 1 : decimal.point };
 }

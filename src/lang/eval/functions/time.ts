@@ -9,7 +9,7 @@ import {
 } from "../function-definition.ts";
 import { parameter, stringArgument, stringFunction } from "./arguments.ts";
 
-interface Time {
+interface ParsedTimestamp {
   /** The number of nanoseconds since the Unix epoch. */
   readonly nanoseconds: bigint;
   /** The time zone offset, in minutes east of UTC. */
@@ -18,7 +18,7 @@ interface Time {
 
 const timestampPattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d+))?(Z|([+-])(\d\d):(\d\d))$/;
 
-function parseTime(value: string): Time | FunctionError {
+function parseTime(value: string): ParsedTimestamp | FunctionError {
   const match = timestampPattern.exec(value);
   if (match === null)
     return functionError(`not a valid RFC3339 timestamp: ${describeInvalidTimestamp(value)}`);
@@ -45,7 +45,7 @@ function describeInvalidTimestamp(value: string): string {
 }
 
 /** Returns a `Date` whose UTC fields hold the local date and time of a timestamp. */
-const toLocalDate = ({ nanoseconds, offsetMinutes }: Time): Date =>
+const toLocalDate = ({ nanoseconds, offsetMinutes }: ParsedTimestamp): Date =>
   new Date(Number(nanoseconds / 1_000_000n) + offsetMinutes * 60_000);
 
 /** Formats the year of a date with at least four digits, as Go does. */
@@ -54,7 +54,7 @@ function formatYear(date: Date): string {
   return (year < 0 ? "-" : "") + String(Math.abs(year)).padStart(4, "0");
 }
 
-function formatTime(time: Time): string {
+function formatTime(time: ParsedTimestamp): string {
   const date = toLocalDate(time);
   const afterYear = date.toISOString().slice(-20, -5);
   return formatYear(date) + afterYear + formatOffset(time.offsetMinutes, ":", "Z");
@@ -151,7 +151,7 @@ function isClosed(token: string): boolean {
   return (token.split("'").length - 1) % 2 === 0;
 }
 
-function formatVerb(verb: string, time: Time): string | FunctionError {
+function formatVerb(verb: string, time: ParsedTimestamp): string | FunctionError {
   const date = toLocalDate(time);
   const hour = date.getUTCHours();
   const choices: Readonly<Record<string, string>> = {

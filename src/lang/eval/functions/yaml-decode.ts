@@ -70,7 +70,7 @@ const firstLine = (message: string): string =>
     .replace(/[:.]$/, "");
 
 /** The state that is tracked while one document is decoded. */
-interface DecodeState {
+interface YamlDecodeState {
   readonly source: string;
   /** The length of the source if it does not end with a line feed, and otherwise undefined. */
   readonly length: number | undefined;
@@ -88,7 +88,7 @@ interface DecodeState {
  */
 const maximumExpandedNodes = 1_000_000;
 
-function decodeNode(node: unknown, state: DecodeState): Value {
+function decodeNode(node: unknown, state: YamlDecodeState): Value {
   if (node === null || node === undefined) return nullValue(dynamicType);
   if (loadYaml().isAlias(node)) return resolveAlias(node.source, state);
   if (!loadYaml().isNode(node)) throw new UnsupportedYamlError("unsupported YAML content");
@@ -106,7 +106,7 @@ function decodeNode(node: unknown, state: DecodeState): Value {
 const isMerge = ({ value, tag }: Scalar): boolean =>
   tag === "tag:yaml.org,2002:merge" || tag === "!!merge" || (value === "<<" && tag === undefined);
 
-function decodeCollection(node: Node, state: DecodeState): Value {
+function decodeCollection(node: Node, state: YamlDecodeState): Value {
   const kind = loadYaml().isSeq(node) ? "seq" : "map";
   const tag = node.tag?.replace("!!", "tag:yaml.org,2002:");
   if (tag !== undefined && tag !== `tag:yaml.org,2002:${kind}`)
@@ -122,7 +122,7 @@ function decodeCollection(node: Node, state: DecodeState): Value {
 }
 
 /** Resolves an alias to the anchored value, which is shared rather than copied. */
-function resolveAlias(name: string, state: DecodeState): Value {
+function resolveAlias(name: string, state: YamlDecodeState): Value {
   const value = state.values.get(name);
   if (value !== undefined) {
     state.nodes += state.sizes.get(name) ?? 1;
@@ -162,7 +162,7 @@ const nullLiterals = new Set(["", "~", "null", "Null", "NULL"]);
  * Returns the text of a scalar. A block scalar at the end of the document keeps its final line feed only if the source
  * ends with one.
  */
-function scalarText({ source = "", type, range }: Scalar, { length }: DecodeState): string {
+function scalarText({ source = "", type, range }: Scalar, { length }: YamlDecodeState): string {
   const isOpen = type?.startsWith("BLOCK") && range?.[1] === length;
   return isOpen ? source.replace(/\n$/, "") : source;
 }
@@ -172,14 +172,14 @@ function scalarText({ source = "", type, range }: Scalar, { length }: DecodeStat
  */
 const surrogateEscape = /\\(?:\\|(u|U0000)[dD][89a-fA-F][\da-fA-F]{2})/g;
 
-function rejectSurrogateEscapes({ type, range }: Scalar, { source }: DecodeState): void {
+function rejectSurrogateEscapes({ type, range }: Scalar, { source }: YamlDecodeState): void {
   if (type !== "QUOTE_DOUBLE" || range == null) return;
   const written = source.slice(range[0], range[1]);
   for (const [, half] of written.matchAll(surrogateEscape))
     if (half !== undefined) throw new UnsupportedYamlError("found invalid Unicode character escape code");
 }
 
-function decodeScalar(scalar: Scalar, state: DecodeState): Value {
+function decodeScalar(scalar: Scalar, state: YamlDecodeState): Value {
   rejectSurrogateEscapes(scalar, state);
   const source = scalarText(scalar, state);
   switch (scalar.tag?.replace("tag:yaml.org,2002:", "!!")) {

@@ -5,7 +5,7 @@
  * output.
  */
 import { countCharacters } from "../../../diagnostics/characters.ts";
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 import { needsSpace } from "./format-spacing.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
@@ -13,7 +13,7 @@ import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
  * A line of tokens, split into up to three columns for alignment: the name, the `= value` part and the trailing
  * comment. A heredoc or multi-line comment counts as part of a single line.
  */
-interface Line {
+interface TokenLine {
   /** The tokens before the assignment and the trailing comment. */
   readonly lead: readonly FormatToken[];
   /** The `=` token and the assigned value. This is empty if the value continues on the following lines. */
@@ -38,24 +38,24 @@ export function layOut(tokens: readonly FormatToken[]): void {
   );
 }
 
-function splitLines(tokens: readonly FormatToken[]): Line[] {
-  const lines: Line[] = [];
+function splitLines(tokens: readonly FormatToken[]): TokenLine[] {
+  const lines: TokenLine[] = [];
   let start = 0;
   tokens.forEach((token, at) => {
-    if (endsLine(token) || token.kind === Kind.EndOfFile) {
-      lines.push(splitCells(tokens.slice(start, token.kind === Kind.EndOfFile ? at : at + 1)));
+    if (endsLine(token) || token.kind === TokenKind.EndOfFile) {
+      lines.push(splitCells(tokens.slice(start, token.kind === TokenKind.EndOfFile ? at : at + 1)));
       start = at + 1;
     }
   });
   return lines;
 }
 
-function splitCells(tokens: readonly FormatToken[]): Line {
+function splitCells(tokens: readonly FormatToken[]): TokenLine {
   const last = tokens[tokens.length - 1];
-  const isComment = last?.kind === Kind.LineComment || last?.kind === Kind.Comment;
+  const isComment = last?.kind === TokenKind.LineComment || last?.kind === TokenKind.Comment;
   const comment = isComment && tokens.length > 1 ? last : undefined;
   const rest = comment === undefined ? tokens : tokens.slice(0, -1);
-  const assign = rest.findIndex((token, at) => at > 0 && token.kind === Kind.Assign);
+  const assign = rest.findIndex((token, at) => at > 0 && token.kind === TokenKind.Assign);
   if (assign === -1 || countOpenBrackets(rest.slice(assign)) !== 0)
     return { lead: rest, assign: [], comment };
   return { lead: rest.slice(0, assign), assign: rest.slice(assign), comment };
@@ -68,16 +68,16 @@ const countOpenBrackets = (tokens: readonly FormatToken[]): number =>
  * Indents the lines. A line that opens brackets adds one level of indentation until they are all closed, even if it
  * opens several, as in `merge({`.
  */
-function indent(lines: readonly Line[]): void {
+function indent(lines: readonly TokenLine[]): void {
   const steps: number[] = [];
   for (const { lead, assign } of lines) {
     const first = lead[0];
     if (first === undefined) continue;
-    if (first.kind === Kind.Newline) {
+    if (first.kind === TokenKind.Newline) {
       first.spaces = 0;
       continue;
     }
-    const heredoc = lead.findIndex((token) => token.kind === Kind.OpenHeredoc);
+    const heredoc = lead.findIndex((token) => token.kind === TokenKind.OpenHeredoc);
     const change =
       countOpenBrackets(heredoc === -1 ? lead : lead.slice(0, heredoc)) + countOpenBrackets(assign);
     for (let closed = -change; closed > 0 && steps.length > 0; ) {
@@ -90,7 +90,7 @@ function indent(lines: readonly Line[]): void {
   }
 }
 
-function setSpacing({ lead, assign }: Line): void {
+function setSpacing({ lead, assign }: TokenLine): void {
   for (const cell of [lead, assign]) {
     for (let at = 0; at + 1 < cell.length; at++) {
       cell[at + 1]!.spaces = needsSpace(cell[at - 1], cell[at]!, cell[at + 1]!) ? 1 : 0;
@@ -104,9 +104,9 @@ function setSpacing({ lead, assign }: Line): void {
  * preceding text.
  */
 function align(
-  lines: readonly Line[],
-  cell: (line: Line) => FormatToken | undefined,
-  width: (line: Line) => number,
+  lines: readonly TokenLine[],
+  cell: (line: TokenLine) => FormatToken | undefined,
+  width: (line: TokenLine) => number,
 ): void {
   let group: { readonly token: FormatToken; readonly width: number }[] = [];
   const close = (): void => {

@@ -6,12 +6,12 @@
  */
 
 import { quote } from "../print/quote.ts";
-import { Kind } from "../scan/tokens.ts";
-import type { Attribute, Block, Body } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Attribute, Block, HclBody } from "../tree.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
 /** A replacement for the tokens from index `start` up to, but not including, `end`. */
-interface Edit {
+interface TokenReplacement {
   readonly start: number;
   readonly end: number;
   readonly tokens: readonly FormatToken[];
@@ -21,8 +21,8 @@ interface Edit {
  * Returns the tokens of a file with labels quoted, redundant interpolations unwrapped and legacy variable types
  * updated.
  */
-export function rewrite(tokens: readonly FormatToken[], body: Body): readonly FormatToken[] {
-  const edits: Edit[] = [];
+export function rewrite(tokens: readonly FormatToken[], body: HclBody): readonly FormatToken[] {
+  const edits: TokenReplacement[] = [];
   rewriteBody(tokens, body, [], edits);
   if (edits.length === 0) return tokens;
   const result: FormatToken[] = [];
@@ -38,9 +38,9 @@ export function rewrite(tokens: readonly FormatToken[], body: Body): readonly Fo
 
 function rewriteBody(
   tokens: readonly FormatToken[],
-  body: Body,
+  body: HclBody,
   blocks: readonly string[],
-  edits: Edit[],
+  edits: TokenReplacement[],
 ): void {
   for (const item of body.items) {
     if (item.kind === "block") {
@@ -57,7 +57,7 @@ function rewriteAttribute(
   tokens: readonly FormatToken[],
   attribute: Attribute,
   change: (tokens: readonly FormatToken[]) => readonly FormatToken[],
-  edits: Edit[],
+  edits: TokenReplacement[],
 ): void {
   const start = findTokenIndex(tokens, attribute.expression.start);
   const end = findTokenIndex(tokens, attribute.expression.end);
@@ -66,14 +66,14 @@ function rewriteAttribute(
   if (after !== before) edits.push({ start, end, tokens: after });
 }
 
-function rewriteLabels(tokens: readonly FormatToken[], block: Block, edits: Edit[]): void {
+function rewriteLabels(tokens: readonly FormatToken[], block: Block, edits: TokenReplacement[]): void {
   const [first, last] = [block.labels[0], block.labels[block.labels.length - 1]];
   if (first === undefined || last === undefined) return;
   const start = findTokenIndex(tokens, first.start);
   const quoted = block.labels.flatMap((label) => [
-    newToken(tokens[start]!, Kind.OpenQuote, '"'),
-    newToken(tokens[start]!, Kind.QuotedText, quote(label.value).slice(1, -1)),
-    newToken(tokens[start]!, Kind.CloseQuote, '"'),
+    newToken(tokens[start]!, TokenKind.OpenQuote, '"'),
+    newToken(tokens[start]!, TokenKind.QuotedText, quote(label.value).slice(1, -1)),
+    newToken(tokens[start]!, TokenKind.CloseQuote, '"'),
   ]);
   edits.push({ start, end: findTokenIndex(tokens, last.end), tokens: quoted });
 }
@@ -90,7 +90,7 @@ function findTokenIndex(tokens: readonly FormatToken[], offset: number): number 
   return low;
 }
 
-const newToken = ({ start }: FormatToken, kind: Kind, text: string): FormatToken => ({
+const newToken = ({ start }: FormatToken, kind: TokenKind, text: string): FormatToken => ({
   kind,
   text,
   start,
@@ -106,17 +106,17 @@ const newToken = ({ start }: FormatToken, kind: Kind, text: string): FormatToken
  */
 function unwrap(tokens: readonly FormatToken[]): readonly FormatToken[] {
   if (!isWrapped(tokens)) return tokens;
-  const inside = trim(tokens.slice(2, -2), (token) => token.kind === Kind.Newline);
-  const core = trim(inside, (token) => token.kind === Kind.Newline || isComment(token));
+  const inside = trim(tokens.slice(2, -2), (token) => token.kind === TokenKind.Newline);
+  const core = trim(inside, (token) => token.kind === TokenKind.Newline || isComment(token));
   const [first, last] = [inside[0], inside[inside.length - 1]];
   if (first === undefined || last === undefined) return tokens;
-  const isMultiline = inside.some((token) => token.kind === Kind.Newline);
-  const hasParentheses = first.kind === Kind.OpenParenthesis && last.kind === Kind.CloseParenthesis;
+  const isMultiline = inside.some((token) => token.kind === TokenKind.Newline);
+  const hasParentheses = first.kind === TokenKind.OpenParenthesis && last.kind === TokenKind.CloseParenthesis;
   if ((isMultiline && !hasParentheses) || hasBareLineEnd(inside)) {
     // A heredoc's end marker must be alone on its line.
-    const lineEnd = last.kind === Kind.CloseHeredoc ? [newToken(last, Kind.Newline, "\n")] : [];
-    const closing = [...lineEnd, newToken(last, Kind.CloseParenthesis, ")")];
-    return [newToken(first, Kind.OpenParenthesis, "("), ...inside, ...closing];
+    const lineEnd = last.kind === TokenKind.CloseHeredoc ? [newToken(last, TokenKind.Newline, "\n")] : [];
+    const closing = [...lineEnd, newToken(last, TokenKind.CloseParenthesis, ")")];
+    return [newToken(first, TokenKind.OpenParenthesis, "("), ...inside, ...closing];
   }
   const start = inside.indexOf(core[0]!);
   return [...inside.slice(0, start), ...unwrap(core), ...inside.slice(start + core.length)];
@@ -126,14 +126,23 @@ function isWrapped(tokens: readonly FormatToken[]): boolean {
   const kinds = [tokens[0], tokens[1], tokens[tokens.length - 2], tokens[tokens.length - 1]].map(
     (t) => t?.kind,
   );
-  const expected = [Kind.OpenQuote, Kind.OpenInterpolation, Kind.CloseSequence, Kind.CloseQuote];
+  const expected = [
+    TokenKind.OpenQuote,
+    TokenKind.OpenInterpolation,
+    TokenKind.CloseSequence,
+    TokenKind.CloseQuote,
+  ];
   if (tokens.length < 5 || kinds.some((kind, at) => kind !== expected[at])) return false;
   let quotes = 0;
   for (const { kind } of tokens.slice(2, -2)) {
-    if (kind === Kind.OpenQuote) quotes++;
-    else if (kind === Kind.CloseQuote) quotes--;
+    if (kind === TokenKind.OpenQuote) quotes++;
+    else if (kind === TokenKind.CloseQuote) quotes--;
     else if (quotes > 0) continue;
-    else if (kind === Kind.OpenInterpolation || kind === Kind.CloseSequence || kind === Kind.QuotedText)
+    else if (
+      kind === TokenKind.OpenInterpolation ||
+      kind === TokenKind.CloseSequence ||
+      kind === TokenKind.QuotedText
+    )
       return false;
   }
   return true;
@@ -151,7 +160,8 @@ function hasBareLineEnd(tokens: readonly FormatToken[]): boolean {
   });
 }
 
-const isComment = ({ kind }: FormatToken): boolean => kind === Kind.Comment || kind === Kind.LineComment;
+const isComment = ({ kind }: FormatToken): boolean =>
+  kind === TokenKind.Comment || kind === TokenKind.LineComment;
 
 /** Removes the leading and trailing tokens that satisfy a predicate. */
 function trim(
@@ -168,19 +178,19 @@ function trim(
  */
 function updateLegacyType(tokens: readonly FormatToken[]): readonly FormatToken[] {
   const [first, second] = tokens;
-  if (tokens.length === 1 && first?.kind === Kind.Identifier && /^(?:list|map|set)$/.test(first.text)) {
+  if (tokens.length === 1 && first?.kind === TokenKind.Identifier && /^(?:list|map|set)$/.test(first.text)) {
     return typeCall(first, first.text, "any");
   }
-  if (tokens.length === 3 && first?.kind === Kind.OpenQuote && second !== undefined) {
-    if (second.text === "string") return [newToken(first, Kind.Identifier, "string")];
+  if (tokens.length === 3 && first?.kind === TokenKind.OpenQuote && second !== undefined) {
+    if (second.text === "string") return [newToken(first, TokenKind.Identifier, "string")];
     if (second.text === "list" || second.text === "map") return typeCall(first, second.text, "string");
   }
   return tokens;
 }
 
 const typeCall = (at: FormatToken, name: string, argument: string): readonly FormatToken[] => [
-  newToken(at, Kind.Identifier, name),
-  newToken(at, Kind.OpenParenthesis, "("),
-  newToken(at, Kind.Identifier, argument),
-  newToken(at, Kind.CloseParenthesis, ")"),
+  newToken(at, TokenKind.Identifier, name),
+  newToken(at, TokenKind.OpenParenthesis, "("),
+  newToken(at, TokenKind.Identifier, argument),
+  newToken(at, TokenKind.CloseParenthesis, ")"),
 ];

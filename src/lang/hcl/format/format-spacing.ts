@@ -4,7 +4,7 @@
  * The rules and their order match `tofu fmt`. The first rule that applies determines the result.
  */
 
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 import { bracketChange, type FormatToken } from "./format-tokens.ts";
 
 /**
@@ -19,68 +19,72 @@ export function needsSpace(
   after: FormatToken,
 ): boolean {
   const [left, right] = [subject.kind, after.kind];
-  if (right === Kind.Newline) return false;
-  if (left === Kind.Identifier && (right === Kind.OpenParenthesis || right === Kind.DoubleColon))
+  if (right === TokenKind.Newline) return false;
+  if (
+    left === TokenKind.Identifier &&
+    (right === TokenKind.OpenParenthesis || right === TokenKind.DoubleColon)
+  )
     return false;
-  if (left === Kind.DoubleColon && right === Kind.Identifier) return false;
-  if (left === Kind.Dot || right === Kind.Dot) return false;
-  if (right === Kind.Comma || right === Kind.Ellipsis) return false;
-  if (left === Kind.Comma) return true;
+  if (left === TokenKind.DoubleColon && right === TokenKind.Identifier) return false;
+  if (left === TokenKind.Dot || right === TokenKind.Dot) return false;
+  if (right === TokenKind.Comma || right === TokenKind.Ellipsis) return false;
+  if (left === TokenKind.Comma) return true;
   if (touchesText(left, right)) return false;
-  if (left === Kind.Identifier && subject.text === "in" && before?.kind === Kind.Identifier) return true;
-  if (right === Kind.OpenBracket && isIndexable(subject)) return false;
-  if (left === Kind.Not) return false;
-  if (left === Kind.Minus) return before !== undefined && !precedesNegation(before.kind);
-  if (left === Kind.OpenBrace || right === Kind.CloseBrace) {
-    return !(left === Kind.OpenBrace && right === Kind.CloseBrace);
+  if (left === TokenKind.Identifier && subject.text === "in" && before?.kind === TokenKind.Identifier)
+    return true;
+  if (right === TokenKind.OpenBracket && isIndexable(subject)) return false;
+  if (left === TokenKind.Not) return false;
+  if (left === TokenKind.Minus) return before !== undefined && !precedesNegation(before.kind);
+  if (left === TokenKind.OpenBrace || right === TokenKind.CloseBrace) {
+    return !(left === TokenKind.OpenBrace && right === TokenKind.CloseBrace);
   }
-  if (isSequenceOpening(left) && right === Kind.OpenBrace) return true;
-  if (left === Kind.CloseBrace && right === Kind.CloseSequence) return true;
-  if (left === Kind.CloseSequence && isSequenceOpening(right)) return false;
+  if (isSequenceOpening(left) && right === TokenKind.OpenBrace) return true;
+  if (left === TokenKind.CloseBrace && right === TokenKind.CloseSequence) return true;
+  if (left === TokenKind.CloseSequence && isSequenceOpening(right)) return false;
   return bracketChange(subject) <= 0 && bracketChange(after) >= 0;
 }
 
 /** Checks whether the gap between two tokens is inside template text, where a space would change the value. */
-const touchesText = (left: Kind, right: Kind): boolean =>
-  left === Kind.QuotedText ||
-  left === Kind.PlainText ||
-  left === Kind.OpenQuote ||
-  left === Kind.OpenHeredoc ||
-  right === Kind.QuotedText ||
-  right === Kind.PlainText ||
-  right === Kind.CloseQuote ||
-  right === Kind.CloseHeredoc;
+const touchesText = (left: TokenKind, right: TokenKind): boolean =>
+  left === TokenKind.QuotedText ||
+  left === TokenKind.PlainText ||
+  left === TokenKind.OpenQuote ||
+  left === TokenKind.OpenHeredoc ||
+  right === TokenKind.QuotedText ||
+  right === TokenKind.PlainText ||
+  right === TokenKind.CloseQuote ||
+  right === TokenKind.CloseHeredoc;
 
-const isSequenceOpening = (kind: Kind): boolean =>
-  kind === Kind.OpenInterpolation || kind === Kind.OpenDirective;
+const isSequenceOpening = (kind: TokenKind): boolean =>
+  kind === TokenKind.OpenInterpolation || kind === TokenKind.OpenDirective;
 
 const isIndexable = (token: FormatToken): boolean =>
-  token.kind === Kind.Identifier || token.kind === Kind.Number || bracketChange(token) < 0;
+  token.kind === TokenKind.Identifier || token.kind === TokenKind.Number || bracketChange(token) < 0;
 
 /** Checks whether a minus sign after this kind of token must be a negation rather than a subtraction. */
-function precedesNegation(kind: Kind): boolean {
+function precedesNegation(kind: TokenKind): boolean {
   switch (kind) {
-    case Kind.OpenParenthesis:
-    case Kind.OpenBrace:
-    case Kind.OpenBracket:
-    case Kind.Assign:
-    case Kind.Colon:
-    case Kind.Comma:
-    case Kind.Question:
-    case Kind.Plus:
-    case Kind.Minus:
-    case Kind.Star:
-    case Kind.Slash:
-    case Kind.Percent:
-    case Kind.Equal:
-    case Kind.NotEqual:
-    case Kind.Less:
-    case Kind.LessOrEqual:
-    case Kind.Greater:
-    case Kind.GreaterOrEqual:
-    case Kind.And:
-    case Kind.Or:
-    case Kind.Not:
+    case TokenKind.OpenParenthesis:
+    case TokenKind.OpenBrace:
+    case TokenKind.OpenBracket:
+    case TokenKind.Assign:
+    case TokenKind.Colon:
+    case TokenKind.Comma:
+    case TokenKind.Question:
+    case TokenKind.Plus:
+    case TokenKind.Minus:
+    case TokenKind.Star:
+    case TokenKind.Slash:
+    case TokenKind.Percent:
+    case TokenKind.Equal:
+    case TokenKind.NotEqual:
+    case TokenKind.Less:
+    case TokenKind.LessOrEqual:
+    case TokenKind.Greater:
+    case TokenKind.GreaterOrEqual:
+    case TokenKind.And:
+    case TokenKind.Or:
+    case TokenKind.Not:
       return true;
     default:
       return false;

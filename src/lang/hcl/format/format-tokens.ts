@@ -1,9 +1,9 @@
 /** @module Defines the formatter's representation of tokens, which records the number of spaces before each token. */
 import { scan } from "../scan/scan.ts";
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 
 export interface FormatToken {
-  readonly kind: Kind;
+  readonly kind: TokenKind;
   readonly text: string;
   /** The source offset of the token. An inserted token uses the offset of an adjacent one. */
   readonly start: number;
@@ -23,7 +23,12 @@ export function scanFormatTokens(text: string): FormatToken[] {
   let end = text.charCodeAt(0) === byteOrderMark ? 1 : 0;
   for (let at = 0; at < count; at++) {
     const start = starts[at]!;
-    tokens.push({ kind: kinds[at] as Kind, text: text.slice(start, ends[at]), start, spaces: start - end });
+    tokens.push({
+      kind: kinds[at] as TokenKind,
+      text: text.slice(start, ends[at]),
+      start,
+      spaces: start - end,
+    });
     end = ends[at]!;
   }
   return tokens;
@@ -34,21 +39,21 @@ export function scanFormatTokens(text: string): FormatToken[] {
  * single line.
  */
 export const endsLine = ({ kind }: FormatToken): boolean =>
-  kind === Kind.Newline || kind === Kind.LineComment;
+  kind === TokenKind.Newline || kind === TokenKind.LineComment;
 
 /** Returns 1 if a token opens a bracket or template sequence, -1 if it closes one, and 0 otherwise. */
 export function bracketChange({ kind }: FormatToken): -1 | 0 | 1 {
   switch (kind) {
-    case Kind.OpenBrace:
-    case Kind.OpenBracket:
-    case Kind.OpenParenthesis:
-    case Kind.OpenInterpolation:
-    case Kind.OpenDirective:
+    case TokenKind.OpenBrace:
+    case TokenKind.OpenBracket:
+    case TokenKind.OpenParenthesis:
+    case TokenKind.OpenInterpolation:
+    case TokenKind.OpenDirective:
       return 1;
-    case Kind.CloseBrace:
-    case Kind.CloseBracket:
-    case Kind.CloseParenthesis:
-    case Kind.CloseSequence:
+    case TokenKind.CloseBrace:
+    case TokenKind.CloseBracket:
+    case TokenKind.CloseParenthesis:
+    case TokenKind.CloseSequence:
       return -1;
     default:
       return 0;

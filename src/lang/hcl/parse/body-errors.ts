@@ -1,8 +1,8 @@
 /** @module Reports syntax errors in bodies: between attributes and blocks, and in the headers and braces of blocks. */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { quote } from "../print/quote.ts";
-import { Kind } from "../scan/tokens.ts";
-import type { Attribute, Block, Label } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Attribute, Block, BlockLabel } from "../tree.ts";
 import { accept, describeLine, fail, failHere, type Parser, peek, reportSyntaxError } from "./parser.ts";
 import { failUnclosed, indentation } from "./recovery.ts";
 
@@ -14,14 +14,14 @@ export function reportDuplicateAttribute(p: Parser, earlier: Attribute, attribut
 }
 
 /** Checks whether a token can continue an expression but cannot start an attribute or block. */
-const continuesExpression = (kind: Kind): boolean =>
-  kind === Kind.Question ||
-  kind === Kind.Colon ||
-  kind === Kind.Dot ||
-  (kind >= Kind.Or && kind <= Kind.Percent);
+const continuesExpression = (kind: TokenKind): boolean =>
+  kind === TokenKind.Question ||
+  kind === TokenKind.Colon ||
+  kind === TokenKind.Dot ||
+  (kind >= TokenKind.Or && kind <= TokenKind.Percent);
 
 /** Reports a syntax error for a token that cannot start an attribute or block. */
-export function failAtItem(p: Parser, kind: Kind): void {
+export function failAtItem(p: Parser, kind: TokenKind): void {
   if (continuesExpression(kind)) {
     failHere(
       p,
@@ -29,7 +29,7 @@ export function failAtItem(p: Parser, kind: Kind): void {
       "Invalid multi-line expression",
       "An expression can continue on the next line only inside brackets. Wrap it in parentheses: name = ( … ).",
     );
-  } else if (kind === Kind.OpenQuote) {
+  } else if (kind === TokenKind.OpenQuote) {
     failHere(
       p,
       "quoted-name",
@@ -47,8 +47,9 @@ export function failAtItem(p: Parser, kind: Kind): void {
 }
 
 /** Reports a syntax error and returns true if the current token is a closing bracket that was never opened. */
-function failStrayCloser(p: Parser, kind: Kind): boolean {
-  const isCloser = kind === Kind.CloseBrace || kind === Kind.CloseBracket || kind === Kind.CloseParenthesis;
+function failStrayCloser(p: Parser, kind: TokenKind): boolean {
+  const isCloser =
+    kind === TokenKind.CloseBrace || kind === TokenKind.CloseBracket || kind === TokenKind.CloseParenthesis;
   if (!isCloser || p.matchingBrackets[p.at] !== -1) return false;
   failHere(
     p,
@@ -64,7 +65,7 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
   const kind = peek(p);
   if (failStrayCloser(p, kind)) return;
   const isBlock = item.kind === "block";
-  if (kind === Kind.Comma) {
+  if (kind === TokenKind.Comma) {
     failHere(
       p,
       "unexpected-comma",
@@ -78,7 +79,7 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
       "Missing newline after block",
       "A block must end with a newline. Move the text after the closing brace to a new line.",
     );
-  } else if (kind === Kind.CloseBrace) {
+  } else if (kind === TokenKind.CloseBrace) {
     failHere(
       p,
       "missing-newline",
@@ -98,10 +99,10 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
 /** Reports a syntax error for a name that is followed by neither `=` nor the rest of a block header. */
 export function failAtName(p: Parser, name: string, range: SourceRange): void {
   const kind = peek(p);
-  if (kind === Kind.Newline || kind === Kind.EndOfFile) {
+  if (kind === TokenKind.Newline || kind === TokenKind.EndOfFile) {
     const detail = `"${name}" is not a complete definition. Use ${name} = VALUE for an attribute, or ${name} { … } for a block.`;
     fail(p, "attribute-or-block-expected", "Attribute or block expected", detail, range.start, range.end);
-  } else if (kind === Kind.Dot) {
+  } else if (kind === TokenKind.Dot) {
     const detail = `An attribute name cannot contain dots. Use an object for nested values: ${name} = { … }.`;
     failHere(p, "missing-equals-sign", 'Missing "="', detail);
   } else {
@@ -118,21 +119,26 @@ export function failAtName(p: Parser, name: string, range: SourceRange): void {
  * Reports that a block header is not followed by `{`. Returns true if the brace is on a later line, in which case
  * parsing can continue.
  */
-export function failHeader(p: Parser, type: string, labels: readonly Label[], range: SourceRange): boolean {
+export function failHeader(
+  p: Parser,
+  type: string,
+  labels: readonly BlockLabel[],
+  range: SourceRange,
+): boolean {
   const kind = peek(p);
   const written = labels.map((label) => (label.quoted ? quote(label.value) : label.value));
   const header = [type, ...written].join(" ");
-  if (kind === Kind.Newline || kind === Kind.EndOfFile) {
+  if (kind === TokenKind.Newline || kind === TokenKind.EndOfFile) {
     const detail = `The opening brace must be on the same line as the block header: ${header} {`;
     const { at } = p;
-    while (accept(p, Kind.Newline));
-    if (peek(p) === Kind.OpenBrace) {
+    while (accept(p, TokenKind.Newline));
+    if (peek(p) === TokenKind.OpenBrace) {
       reportSyntaxError(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
       return true;
     }
     p.at = at;
     fail(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
-  } else if (kind === Kind.Assign) {
+  } else if (kind === TokenKind.Assign) {
     const detail = `A block is defined without an equals sign, and an attribute cannot have labels. Use ${header} { … }.`;
     failHere(p, "unexpected-equals-sign", 'Unexpected "=" after block labels', detail);
   } else {
@@ -181,14 +187,18 @@ export function failUnclosedBlock(
   );
 }
 
-interface Guess {
+interface SyntaxFixSuggestion {
   /** The source offset that the suggestion refers to. */
   readonly at: number;
   readonly text: string;
 }
 
 /** Guesses where a missing `}` belongs: before the first item that is not indented deeper than the block header. */
-function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | Block)[]): Guess | undefined {
+function guessFromItems(
+  p: Parser,
+  opener: number,
+  items: readonly (Attribute | Block)[],
+): SyntaxFixSuggestion | undefined {
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
   if (item === undefined) return undefined;
@@ -205,14 +215,14 @@ const maximumGuesses = 20;
 /**
  * Guesses which nested block is missing its `}`, by finding the first pair of braces whose indentation does not match.
  */
-function guessFromBraces(p: Parser, opener: number): Guess | undefined {
+function guessFromBraces(p: Parser, opener: number): SyntaxFixSuggestion | undefined {
   const { kinds, starts, count } = p.tokens;
   if (p.diagnostics.length >= maximumGuesses) return undefined;
   for (let at = opener + 1; at < count; at++) {
     const partner = p.matchingBrackets[at]!;
-    if (kinds[at] !== Kind.OpenBrace || partner === -1) continue;
+    if (kinds[at] !== TokenKind.OpenBrace || partner === -1) continue;
     const before = kinds[partner - 1];
-    const startsLine = before === Kind.Newline || before === Kind.LineComment;
+    const startsLine = before === TokenKind.Newline || before === TokenKind.LineComment;
     const [start, end] = [starts[at]!, starts[partner]!];
     if (!startsLine || indentation(p, start) === indentation(p, end)) continue;
     const text = `The indentation suggests that the "{" on ${describeLine(p, start)} is missing its "}", and that the "}" on ${describeLine(p, end)} was meant to close an outer block.`;

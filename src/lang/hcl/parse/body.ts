@@ -4,8 +4,8 @@
  * Source: HCL Native Syntax Specification, "Structural Elements".
  */
 
-import { Kind } from "../scan/tokens.ts";
-import type { Attribute, Block, Body } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Attribute, Block, HclBody } from "../tree.ts";
 import { invalidExpressionAt } from "../tree.ts";
 import {
   failAtItem,
@@ -21,11 +21,11 @@ import { parseLabels } from "./label.ts";
 import { accept, advance, enterNesting, type Parser, peek, tokenStart, tokenText } from "./parser.ts";
 import { recoverInBody } from "./recovery.ts";
 
-type Item = Attribute | Block;
+type AttributeOrBlock = Attribute | Block;
 
 /** Parses the top-level body of a file. */
-export function parseRootBody(p: Parser): Body {
-  const items = parseItems(p, Kind.EndOfFile, p.tokens.count - 1);
+export function parseRootBody(p: Parser): HclBody {
+  const items = parseItems(p, TokenKind.EndOfFile, p.tokens.count - 1);
   return createBody(p, items, 0, 0, p.text.length);
 }
 
@@ -34,7 +34,13 @@ export function parseRootBody(p: Parser): Body {
  *
  * @param before the number of skipped ranges that the parser had recorded before the body started
  */
-function createBody(p: Parser, items: Item[], before: number, start: number, end: number): Body {
+function createBody(
+  p: Parser,
+  items: AttributeOrBlock[],
+  before: number,
+  start: number,
+  end: number,
+): HclBody {
   const { file } = p;
   const gaps = p.gaps.splice(before);
   return gaps.length === 0 ? { items, file, start, end } : { items, gaps, file, start, end };
@@ -45,16 +51,16 @@ function createBody(p: Parser, items: Item[], before: number, start: number, end
  *
  * @param end the index of the closing token, or of the file's last token if it is missing
  */
-function parseItems(p: Parser, closer: Kind, end: number): Item[] {
-  const items: Item[] = [];
+function parseItems(p: Parser, closer: TokenKind, end: number): AttributeOrBlock[] {
+  const items: AttributeOrBlock[] = [];
   const attributes = new Map<string, Attribute>();
-  for (let kind = peek(p); kind !== closer && kind !== Kind.EndOfFile; kind = peek(p)) {
-    if (kind === Kind.Newline) {
+  for (let kind = peek(p); kind !== closer && kind !== TokenKind.EndOfFile; kind = peek(p)) {
+    if (kind === TokenKind.Newline) {
       advance(p);
       continue;
     }
     const first = p.at;
-    const item = kind === Kind.Identifier ? parseItem(p) : undefined;
+    const item = kind === TokenKind.Identifier ? parseItem(p) : undefined;
     if (item === undefined && !p.failed) failAtItem(p, kind);
     const failedInValue = p.failed && item?.kind === "attribute";
     const isDuplicate = item?.kind === "attribute" && !registerAttribute(p, attributes, item);
@@ -72,8 +78,8 @@ function parseItems(p: Parser, closer: Kind, end: number): Item[] {
  * Consumes the newline after an item. If other text follows an attribute instead, reports an error and marks the value
  * as invalid, because it may be incomplete.
  */
-function endItem(p: Parser, item: Item): Item {
-  if (p.failed || peek(p) === Kind.EndOfFile || accept(p, Kind.Newline)) return item;
+function endItem(p: Parser, item: AttributeOrBlock): AttributeOrBlock {
+  if (p.failed || peek(p) === TokenKind.EndOfFile || accept(p, TokenKind.Newline)) return item;
   failItemEnd(p, item);
   return item.kind === "attribute" ? { ...item, expression: invalidExpressionAt(item.expression) } : item;
 }
@@ -89,12 +95,12 @@ function recordGap(p: Parser, first: number): void {
  *
  * @returns whether the skipped text definitely contained no other item
  */
-function recover(p: Parser, first: number, closer: Kind, end: number): boolean {
+function recover(p: Parser, first: number, closer: TokenKind, end: number): boolean {
   let isConfined = recoverInBody(p, first, end);
   for (;;) {
-    while (accept(p, Kind.Newline));
+    while (accept(p, TokenKind.Newline));
     const kind = peek(p);
-    if (kind === closer || kind === Kind.EndOfFile || kind === Kind.Identifier || isQuotedName(p))
+    if (kind === closer || kind === TokenKind.EndOfFile || kind === TokenKind.Identifier || isQuotedName(p))
       return isConfined;
     isConfined = recoverInBody(p, p.at, end) && isConfined;
   }
@@ -103,7 +109,7 @@ function recover(p: Parser, first: number, closer: Kind, end: number): boolean {
 /** Checks whether the next tokens are `"name" =` or `"name":`, which should be reported as a separate error. */
 function isQuotedName(p: Parser): boolean {
   const next = p.tokens.kinds[p.matchingBrackets[p.at]! + 1];
-  return peek(p) === Kind.OpenQuote && (next === Kind.Assign || next === Kind.Colon);
+  return peek(p) === TokenKind.OpenQuote && (next === TokenKind.Assign || next === TokenKind.Colon);
 }
 
 /** Records an attribute by name. If the body already sets that name, reports a duplicate and returns false. */
@@ -114,17 +120,17 @@ function registerAttribute(p: Parser, attributes: Map<string, Attribute>, attrib
   return earlier === undefined;
 }
 
-function parseItem(p: Parser): Item | undefined {
+function parseItem(p: Parser): AttributeOrBlock | undefined {
   const start = tokenStart(p);
   const name = tokenText(p);
   advance(p);
   const nameRange = { file: p.file, start, end: p.lastEnd };
   switch (peek(p)) {
-    case Kind.Assign:
+    case TokenKind.Assign:
       return finishAttribute(p, name, nameRange);
-    case Kind.OpenQuote:
-    case Kind.OpenBrace:
-    case Kind.Identifier:
+    case TokenKind.OpenQuote:
+    case TokenKind.OpenBrace:
+    case TokenKind.Identifier:
       return parseBlock(p, name, nameRange);
   }
   failAtName(p, name, nameRange);
@@ -147,39 +153,39 @@ function parseBlock(p: Parser, type: string, typeRange: Block["typeRange"]): Blo
   const labels = parseLabels(p);
   if (p.failed) return undefined;
   const header = { file, start, end: p.lastEnd };
-  if (peek(p) !== Kind.OpenBrace && !failHeader(p, type, labels, header)) return undefined;
+  if (peek(p) !== TokenKind.OpenBrace && !failHeader(p, type, labels, header)) return undefined;
   const opener = p.at;
   const bodyStart = tokenStart(p);
   const gaps = p.gaps.length;
   const items = enterNesting(p) ? parseBlockItems(p, opener, type) : [];
   p.depth--;
-  if (!p.failed && !accept(p, Kind.CloseBrace)) failUnclosedBlock(p, header, opener, items);
+  if (!p.failed && !accept(p, TokenKind.CloseBrace)) failUnclosedBlock(p, header, opener, items);
   const body = createBody(p, items, gaps, bodyStart, p.lastEnd);
   return { kind: "block", type, typeRange, labels, header, body, file, start, end: p.lastEnd };
 }
 
 /** Parses the items of a block, starting at its opening brace. The closing brace is not consumed. */
-function parseBlockItems(p: Parser, opener: number, type: string): Item[] {
+function parseBlockItems(p: Parser, opener: number, type: string): AttributeOrBlock[] {
   const partner = p.matchingBrackets[opener]!;
   advance(p);
   const next = peek(p);
-  return next === Kind.Newline || next === Kind.CloseBrace || next === Kind.EndOfFile
-    ? parseItems(p, Kind.CloseBrace, partner === -1 ? p.tokens.count - 1 : partner)
+  return next === TokenKind.Newline || next === TokenKind.CloseBrace || next === TokenKind.EndOfFile
+    ? parseItems(p, TokenKind.CloseBrace, partner === -1 ? p.tokens.count - 1 : partner)
     : parseSingleLine(p, opener, type);
 }
 
 /** Parses the body of a single-line block, `type { name = value }`, which can contain at most one attribute. */
-function parseSingleLine(p: Parser, opener: number, type: string): Item[] {
+function parseSingleLine(p: Parser, opener: number, type: string): AttributeOrBlock[] {
   const first = p.at;
-  const isAttribute = peek(p) === Kind.Identifier && p.tokens.kinds[p.at + 1] === Kind.Assign;
+  const isAttribute = peek(p) === TokenKind.Identifier && p.tokens.kinds[p.at + 1] === TokenKind.Assign;
   const item = isAttribute ? parseItem(p) : undefined;
   const items = item === undefined ? [] : [item];
-  if (!p.failed && (!isAttribute || peek(p) !== Kind.CloseBrace)) failSingleLine(p, type);
+  if (!p.failed && (!isAttribute || peek(p) !== TokenKind.CloseBrace)) failSingleLine(p, type);
   const partner = p.matchingBrackets[opener]!;
   if (p.failed && partner !== -1) {
     recoverInBody(p, first, partner);
     recordGap(p, first);
-    if (p.at < partner) items.push(...parseItems(p, Kind.CloseBrace, partner));
+    if (p.at < partner) items.push(...parseItems(p, TokenKind.CloseBrace, partner));
   }
   return items;
 }

@@ -4,13 +4,13 @@
  * Source: HCL Native Syntax Specification, "Collection Values" and "For Expressions".
  */
 
-import { Kind } from "../scan/tokens.ts";
-import type { Expression, For, ObjectExpression, ObjectItem, Tuple } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Expression, ForExpression, ObjectExpression, ObjectItem, TupleExpression } from "../tree.ts";
 import {
   accept,
   advance,
+  type ExpressionParser,
   isKeyword,
-  type ParseExpression,
   type Parser,
   peek,
   placeholder,
@@ -22,7 +22,7 @@ import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseForNames } from "./template-sequence.ts";
 
 /** Parses an expression in square brackets, which is either a tuple or a `for` expression. */
-export function parseBrackets(p: Parser, parseExpression: ParseExpression): Tuple | For {
+export function parseBrackets(p: Parser, parseExpression: ExpressionParser): TupleExpression | ForExpression {
   const opener = p.at;
   const start = tokenStart(p);
   const { newlines } = p;
@@ -35,16 +35,21 @@ export function parseBrackets(p: Parser, parseExpression: ParseExpression): Tupl
   return node;
 }
 
-function parseTuple(p: Parser, opener: number, start: number, parseExpression: ParseExpression): Tuple {
+function parseTuple(
+  p: Parser,
+  opener: number,
+  start: number,
+  parseExpression: ExpressionParser,
+): TupleExpression {
   const items: Expression[] = [];
   let height = 0;
-  while (!p.failed && peek(p) !== Kind.CloseBracket) {
+  while (!p.failed && peek(p) !== TokenKind.CloseBracket) {
     const first = p.at;
     items.push(parseInBrackets(p, opener, parseExpression));
     height = Math.max(height, p.height);
     const kind = p.failed ? undefined : peek(p);
-    if (kind === Kind.CloseBracket) break;
-    if (kind !== Kind.Comma) {
+    if (kind === TokenKind.CloseBracket) break;
+    if (kind !== TokenKind.Comma) {
       failInBrackets(
         p,
         opener,
@@ -54,7 +59,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
       );
       recoverInList(p, first, p.matchingBrackets[opener]!, false);
     }
-    if (!p.failed) accept(p, Kind.Comma);
+    if (!p.failed) accept(p, TokenKind.Comma);
   }
   if (!p.failed) advance(p);
   recordHeight(p, height, start);
@@ -62,7 +67,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
 }
 
 /** Parses an expression in braces, which is either an object or a `for` expression. */
-export function parseBraces(p: Parser, parseExpression: ParseExpression): ObjectExpression | For {
+export function parseBraces(p: Parser, parseExpression: ExpressionParser): ObjectExpression | ForExpression {
   const opener = p.at;
   const start = tokenStart(p);
   const { newlines } = p;
@@ -83,14 +88,14 @@ function parseObject(
   p: Parser,
   opener: number,
   start: number,
-  parseExpression: ParseExpression,
+  parseExpression: ExpressionParser,
 ): ObjectExpression {
   const items: ObjectItem[] = [];
   let height = 0;
   while (!p.failed) {
     const next = peek(p);
-    if (next === Kind.CloseBrace) break;
-    if (next === Kind.Newline) {
+    if (next === TokenKind.CloseBrace) break;
+    if (next === TokenKind.Newline) {
       advance(p);
       continue;
     }
@@ -99,8 +104,8 @@ function parseObject(
     height = Math.max(height, p.height);
     if (item !== undefined) items.push(item);
     const kind = p.failed ? undefined : peek(p);
-    if (kind === Kind.CloseBrace) break;
-    if (kind !== Kind.Comma && kind !== Kind.Newline) {
+    if (kind === TokenKind.CloseBrace) break;
+    if (kind !== TokenKind.Comma && kind !== TokenKind.Newline) {
       failInBrackets(
         p,
         opener,
@@ -110,7 +115,7 @@ function parseObject(
       );
       recoverInList(p, first, p.matchingBrackets[opener]!, true);
     }
-    if (!p.failed && (peek(p) === Kind.Comma || peek(p) === Kind.Newline)) advance(p);
+    if (!p.failed && (peek(p) === TokenKind.Comma || peek(p) === TokenKind.Newline)) advance(p);
   }
   if (!p.failed) advance(p);
   recordHeight(p, height, start);
@@ -120,13 +125,13 @@ function parseObject(
 function parseObjectItem(
   p: Parser,
   opener: number,
-  parseExpression: ParseExpression,
+  parseExpression: ExpressionParser,
 ): ObjectItem | undefined {
   const key = parseInBrackets(p, opener, parseExpression);
   const height = p.height;
   if (p.failed) return undefined;
   const kind = peek(p);
-  if (kind !== Kind.Assign && kind !== Kind.Colon) {
+  if (kind !== TokenKind.Assign && kind !== TokenKind.Colon) {
     failInBrackets(
       p,
       opener,
@@ -142,8 +147,13 @@ function parseObjectItem(
   return { key, value };
 }
 
-function parseFor(p: Parser, opener: number, start: number, parseExpression: ParseExpression): For {
-  const object = p.tokens.kinds[opener] === Kind.OpenBrace;
+function parseFor(
+  p: Parser,
+  opener: number,
+  start: number,
+  parseExpression: ExpressionParser,
+): ForExpression {
+  const object = p.tokens.kinds[opener] === TokenKind.OpenBrace;
   advance(p);
   let height = 0;
   const part = (): Expression => {
@@ -153,18 +163,18 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
   };
   const names = parseForNames(p, "a for expression", "for NAME in COLLECTION : …");
   const collection = part();
-  if (!p.failed && !accept(p, Kind.Colon)) {
+  if (!p.failed && !accept(p, TokenKind.Colon)) {
     failInBrackets(p, opener, "invalid-for-expression", 'Missing ":" in a for expression', forSyntaxHint);
   }
   const first = part();
-  const arrow = !p.failed && accept(p, Kind.FatArrow);
+  const arrow = !p.failed && accept(p, TokenKind.FatArrow);
   const value = arrow ? part() : first;
-  const grouped = !p.failed && accept(p, Kind.Ellipsis);
+  const grouped = !p.failed && accept(p, TokenKind.Ellipsis);
   const groupEnd = p.lastEnd;
   const isConditional = !p.failed && isKeyword(p, "if");
   if (isConditional) advance(p);
   const condition = isConditional ? part() : undefined;
-  closeFor(p, opener, object ? Kind.CloseBrace : Kind.CloseBracket);
+  closeFor(p, opener, object ? TokenKind.CloseBrace : TokenKind.CloseBracket);
   if (!p.failed) checkForm(p, object, arrow ? first : undefined, value, grouped ? groupEnd : undefined);
   recordHeight(p, height, start);
   const key = arrow ? first : undefined;
@@ -185,7 +195,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
 const forSyntaxHint =
   "Use [for NAME in COLLECTION : VALUE if CONDITION] to build a list, or {for NAME in COLLECTION : KEY => VALUE if CONDITION} to build an object. The condition is optional.";
 
-function closeFor(p: Parser, opener: number, closer: Kind): void {
+function closeFor(p: Parser, opener: number, closer: TokenKind): void {
   if (p.failed || peek(p) !== closer) {
     failInBrackets(
       p,

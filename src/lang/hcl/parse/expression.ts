@@ -4,8 +4,15 @@
  * Binary operators are parsed by precedence climbing. Source: HCL Native Syntax Specification, "Expressions".
  */
 
-import { Kind } from "../scan/tokens.ts";
-import type { Binary, BinaryOperator, Conditional, Expression, FunctionCall, Parentheses } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type {
+  BinaryExpression,
+  BinaryOperator,
+  ConditionalExpressionNode,
+  Expression,
+  FunctionCall,
+  ParenthesizedExpression,
+} from "../tree.ts";
 import { parseBraces, parseBrackets } from "./collection.ts";
 import {
   accept,
@@ -32,18 +39,19 @@ export function parseExpression(p: Parser): Expression {
     return placeholder(p);
   }
   const condition = parseBinary(p, 1);
-  const expression = !p.failed && peek(p) === Kind.Question ? finishConditional(p, condition) : condition;
+  const expression =
+    !p.failed && peek(p) === TokenKind.Question ? finishConditional(p, condition) : condition;
   p.depth--;
   return expression;
 }
 
-function finishConditional(p: Parser, condition: Expression): Conditional {
+function finishConditional(p: Parser, condition: Expression): ConditionalExpressionNode {
   const questionMark = tokenStart(p);
   let height = p.height;
   advance(p);
   const then = parseExpression(p);
   height = Math.max(height, p.height);
-  if (!p.failed && !accept(p, Kind.Colon)) {
+  if (!p.failed && !accept(p, TokenKind.Colon)) {
     failHere(
       p,
       "missing-conditional-colon",
@@ -64,19 +72,19 @@ function finishConditional(p: Parser, condition: Expression): Conditional {
 const precedences = new Uint8Array(64);
 const operators: BinaryOperator[] = [];
 for (const [kind, operator, precedence] of [
-  [Kind.Or, "||", 1],
-  [Kind.And, "&&", 2],
-  [Kind.Equal, "==", 3],
-  [Kind.NotEqual, "!=", 3],
-  [Kind.Less, "<", 4],
-  [Kind.LessOrEqual, "<=", 4],
-  [Kind.Greater, ">", 4],
-  [Kind.GreaterOrEqual, ">=", 4],
-  [Kind.Plus, "+", 5],
-  [Kind.Minus, "-", 5],
-  [Kind.Star, "*", 6],
-  [Kind.Slash, "/", 6],
-  [Kind.Percent, "%", 6],
+  [TokenKind.Or, "||", 1],
+  [TokenKind.And, "&&", 2],
+  [TokenKind.Equal, "==", 3],
+  [TokenKind.NotEqual, "!=", 3],
+  [TokenKind.Less, "<", 4],
+  [TokenKind.LessOrEqual, "<=", 4],
+  [TokenKind.Greater, ">", 4],
+  [TokenKind.GreaterOrEqual, ">=", 4],
+  [TokenKind.Plus, "+", 5],
+  [TokenKind.Minus, "-", 5],
+  [TokenKind.Star, "*", 6],
+  [TokenKind.Slash, "/", 6],
+  [TokenKind.Percent, "%", 6],
 ] as const) {
   precedences[kind] = precedence;
   operators[kind] = operator;
@@ -97,7 +105,12 @@ function parseBinary(p: Parser, minimumPrecedence: number): Expression {
   return left;
 }
 
-const binary = (p: Parser, operator: BinaryOperator, left: Expression, right: Expression): Binary => ({
+const binary = (
+  p: Parser,
+  operator: BinaryOperator,
+  left: Expression,
+  right: Expression,
+): BinaryExpression => ({
   kind: "binary",
   operator,
   left,
@@ -113,11 +126,11 @@ const binary = (p: Parser, operator: BinaryOperator, left: Expression, right: Ex
  */
 function parseOperand(p: Parser): Expression {
   let kind = peek(p);
-  if (kind !== Kind.Minus && kind !== Kind.Not)
+  if (kind !== TokenKind.Minus && kind !== TokenKind.Not)
     return parseTraversals(p, parseTerm(p, kind), parseExpression);
   const signs: { readonly operator: "-" | "!"; readonly start: number }[] = [];
-  for (; kind === Kind.Minus || kind === Kind.Not; kind = peek(p)) {
-    signs.push({ operator: kind === Kind.Minus ? "-" : "!", start: tokenStart(p) });
+  for (; kind === TokenKind.Minus || kind === TokenKind.Not; kind = peek(p)) {
+    signs.push({ operator: kind === TokenKind.Minus ? "-" : "!", start: tokenStart(p) });
     advance(p);
   }
   let operand = parseTraversals(p, parseTerm(p, kind), parseExpression);
@@ -130,20 +143,20 @@ function parseOperand(p: Parser): Expression {
   return operand;
 }
 
-function parseTerm(p: Parser, kind: Kind): Expression {
+function parseTerm(p: Parser, kind: TokenKind): Expression {
   switch (kind) {
-    case Kind.Identifier:
+    case TokenKind.Identifier:
       return parseName(p);
-    case Kind.OpenQuote:
-    case Kind.OpenHeredoc:
+    case TokenKind.OpenQuote:
+    case TokenKind.OpenHeredoc:
       return parseTemplate(p, parseExpression);
-    case Kind.Number:
+    case TokenKind.Number:
       return parseNumber(p);
-    case Kind.OpenBracket:
+    case TokenKind.OpenBracket:
       return parseBrackets(p, parseExpression);
-    case Kind.OpenBrace:
+    case TokenKind.OpenBrace:
       return parseBraces(p, parseExpression);
-    case Kind.OpenParenthesis:
+    case TokenKind.OpenParenthesis:
       return parseParentheses(p);
   }
   failMissing(p, kind);
@@ -151,8 +164,8 @@ function parseTerm(p: Parser, kind: Kind): Expression {
   return placeholder(p);
 }
 
-function failMissing(p: Parser, kind: Kind): void {
-  if (kind === Kind.EndOfFile || kind === Kind.Newline) {
+function failMissing(p: Parser, kind: TokenKind): void {
+  if (kind === TokenKind.EndOfFile || kind === TokenKind.Newline) {
     const start = Math.max(0, p.lastEnd - 1);
     fail(
       p,
@@ -197,7 +210,7 @@ function parseName(p: Parser): Expression {
   advance(p);
   p.height = 1;
   const next = peek(p);
-  if (next === Kind.OpenParenthesis || next === Kind.DoubleColon) return parseCall(p, name, start);
+  if (next === TokenKind.OpenParenthesis || next === TokenKind.DoubleColon) return parseCall(p, name, start);
   const range = { file: p.file, start, end: p.lastEnd };
   if (name === "true") return { kind: "keyword", value: true, ...range };
   if (name === "false") return { kind: "keyword", value: false, ...range };
@@ -207,8 +220,8 @@ function parseName(p: Parser): Expression {
 
 function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
   const name = [firstName];
-  while (!p.failed && accept(p, Kind.DoubleColon)) {
-    if (peek(p) === Kind.Identifier) {
+  while (!p.failed && accept(p, TokenKind.DoubleColon)) {
+    if (peek(p) === TokenKind.Identifier) {
       name.push(tokenText(p));
       advance(p);
     } else {
@@ -222,7 +235,7 @@ function parseCall(p: Parser, firstName: string, start: number): FunctionCall {
   }
   const nameRange = { file: p.file, start, end: p.lastEnd };
   const call = { kind: "call", name: name.join("::"), nameRange, file: p.file, start } as const;
-  if (!p.failed && peek(p) !== Kind.OpenParenthesis) {
+  if (!p.failed && peek(p) !== TokenKind.OpenParenthesis) {
     failHere(
       p,
       "missing-function-arguments",
@@ -242,14 +255,14 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
   const args: Expression[] = [];
   let expandFinal = false;
   let height = 0;
-  while (!p.failed && peek(p) !== Kind.CloseParenthesis) {
+  while (!p.failed && peek(p) !== TokenKind.CloseParenthesis) {
     const first = p.at;
     args.push(parseInBrackets(p, opener, parseExpression));
     height = Math.max(height, p.height);
-    expandFinal = !p.failed && accept(p, Kind.Ellipsis);
+    expandFinal = !p.failed && accept(p, TokenKind.Ellipsis);
     const kind = p.failed ? undefined : peek(p);
-    if (kind === Kind.CloseParenthesis) break;
-    if (kind !== Kind.Comma || expandFinal) {
+    if (kind === TokenKind.CloseParenthesis) break;
+    if (kind !== TokenKind.Comma || expandFinal) {
       const detail = expandFinal
         ? 'The "..." expands the last argument and must be followed by ")".'
         : `The arguments of ${name} must be separated by commas, and the call must end with ")".`;
@@ -262,7 +275,7 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
       );
       recoverInList(p, first, p.matchingBrackets[opener]!, false);
     }
-    if (!p.failed) accept(p, Kind.Comma);
+    if (!p.failed) accept(p, TokenKind.Comma);
   }
   if (!p.failed) advance(p);
   p.newlines = newlines;
@@ -270,14 +283,14 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
   return { args, expandFinal };
 }
 
-function parseParentheses(p: Parser): Parentheses {
+function parseParentheses(p: Parser): ParenthesizedExpression {
   const opener = p.at;
   const start = tokenStart(p);
   const { newlines } = p;
   p.newlines = false;
   advance(p);
   const inner = parseInBrackets(p, opener, parseExpression);
-  if (p.failed || peek(p) !== Kind.CloseParenthesis) {
+  if (p.failed || peek(p) !== TokenKind.CloseParenthesis) {
     failInBrackets(
       p,
       opener,

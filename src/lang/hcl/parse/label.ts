@@ -1,7 +1,7 @@
 /** @module Parses block labels, which are identifiers or quoted strings without template sequences. */
 
-import { Kind } from "../scan/tokens.ts";
-import type { Label } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { BlockLabel } from "../tree.ts";
 import { decodeToken } from "./literal.ts";
 import {
   accept,
@@ -16,30 +16,30 @@ import {
 } from "./parser.ts";
 
 /** Parses all consecutive labels at the current position. */
-export function parseLabels(p: Parser): Label[] {
-  const labels: Label[] = [];
-  for (let kind = peek(p); kind === Kind.Identifier || kind === Kind.OpenQuote; kind = peek(p)) {
-    labels.push(kind === Kind.Identifier ? parseBareLabel(p) : parseQuotedLabel(p));
+export function parseLabels(p: Parser): BlockLabel[] {
+  const labels: BlockLabel[] = [];
+  for (let kind = peek(p); kind === TokenKind.Identifier || kind === TokenKind.OpenQuote; kind = peek(p)) {
+    labels.push(kind === TokenKind.Identifier ? parseBareLabel(p) : parseQuotedLabel(p));
     if (p.failed) break;
   }
   return labels;
 }
 
-function parseBareLabel(p: Parser): Label {
+function parseBareLabel(p: Parser): BlockLabel {
   const start = tokenStart(p);
   const value = tokenText(p);
   advance(p);
   return { value, quoted: false, file: p.file, start, end: p.lastEnd };
 }
 
-function parseQuotedLabel(p: Parser): Label {
+function parseQuotedLabel(p: Parser): BlockLabel {
   const opener = p.at;
   const start = tokenStart(p);
   advance(p);
   let value = "";
-  while (!accept(p, Kind.CloseQuote)) {
+  while (!accept(p, TokenKind.CloseQuote)) {
     const kind = peek(p);
-    if (kind !== Kind.QuotedText) {
+    if (kind !== TokenKind.QuotedText) {
       failLabel(p, kind, start);
       const closer = p.matchingBrackets[opener]!;
       if (closer === -1) break;
@@ -53,8 +53,8 @@ function parseQuotedLabel(p: Parser): Label {
   return { value, quoted: true, file: p.file, start, end: p.lastEnd };
 }
 
-function failLabel(p: Parser, kind: Kind, start: number): void {
-  if (kind === Kind.OpenInterpolation || kind === Kind.OpenDirective) {
+function failLabel(p: Parser, kind: TokenKind, start: number): void {
+  if (kind === TokenKind.OpenInterpolation || kind === TokenKind.OpenDirective) {
     const sign = tokenText(p).slice(0, 2);
     failHere(
       p,

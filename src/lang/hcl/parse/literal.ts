@@ -4,7 +4,7 @@
  * Source: HCL Native Syntax Specification, "Template Literals".
  */
 
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 import { type Parser, reportSyntaxError, tokenStart, tokenText } from "./parser.ts";
 
 /** Checks whether source text may contain escape sequences. */
@@ -15,10 +15,10 @@ const escapeSequence = /\\(?:u([0-9a-fA-F]{0,4})|U([0-9a-fA-F]{0,8})|([\s\S]?))|
 const simpleEscapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
 
 /** Decodes the `QuotedText` or `PlainText` token at the current position, and reports any invalid escape sequences. */
-export function decodeToken(p: Parser, kind: Kind): string {
+export function decodeToken(p: Parser, kind: TokenKind): string {
   const text = tokenText(p);
   if (!hasEscapes(text)) return text;
-  if (kind === Kind.PlainText)
+  if (kind === TokenKind.PlainText)
     return text.replace(/([$%])\1(\{)?/g, (pair, sign, brace) => (brace ? `${sign}{` : pair));
   const start = tokenStart(p);
   return text.replace(escapeSequence, (whole, short, long, symbol, marker, offset: number) => {

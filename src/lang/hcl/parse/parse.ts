@@ -1,8 +1,8 @@
 /** @module Parses source text in HCL's native syntax into a syntax tree. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
-import { Kind } from "../scan/tokens.ts";
-import type { Body, Expression, TemplatePart } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Expression, HclBody, TemplatePart } from "../tree.ts";
 import { parseRootBody } from "./body.ts";
 import { parseExpression as expression } from "./expression.ts";
 import { createParser, failHere, type Parser, peek } from "./parser.ts";
@@ -20,7 +20,7 @@ export interface Comment extends SourceRange {
  * @returns the body, the diagnostics and the comments, each in source order
  */
 export function parseFile(file: SourceFile): {
-  readonly body: Body;
+  readonly body: HclBody;
   /** Whether errors left the block structure ambiguous, so that items may have been assigned to the wrong block. */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
@@ -44,7 +44,7 @@ export function parseExpression(file: SourceFile): {
   const p = createParser(file, "configuration");
   p.newlines = false;
   const parsed = expression(p);
-  if (!p.failed && peek(p) !== Kind.EndOfFile) {
+  if (!p.failed && peek(p) !== TokenKind.EndOfFile) {
     failHere(
       p,
       "text-after-expression",
@@ -61,7 +61,7 @@ export function parseTemplate(file: SourceFile): {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const p = createParser(file, "template");
-  const parts = parseParts(p, Kind.EndOfFile, -1, false, expression);
+  const parts = parseParts(p, TokenKind.EndOfFile, -1, false, expression);
   return { parts, diagnostics: sortDiagnostics(p) };
 }
 
@@ -72,13 +72,13 @@ export function parseTemplate(file: SourceFile): {
 function hasUnmatchedDelimiter({ matchingBrackets: partners, tokens: { kinds, count } }: Parser): boolean {
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;
-    if (kind === Kind.UnclosedComment || (spansItems[kind] === 1 && partners[at] === -1)) return true;
+    if (kind === TokenKind.UnclosedComment || (spansItems[kind] === 1 && partners[at] === -1)) return true;
   }
   return false;
 }
 
 const spansItems = new Uint8Array(64);
-for (const kind of [Kind.OpenBrace, Kind.CloseBrace, Kind.OpenHeredoc]) spansItems[kind] = 1;
+for (const kind of [TokenKind.OpenBrace, TokenKind.CloseBrace, TokenKind.OpenHeredoc]) spansItems[kind] = 1;
 
 const sortDiagnostics = (p: Parser): readonly Diagnostic[] =>
   p.diagnostics.sort((a, b) => (a.range?.start ?? 0) - (b.range?.start ?? 0));
@@ -87,10 +87,10 @@ function collectComments({ file, text, tokens: { kinds, starts, ends, count } }:
   const comments: Comment[] = [];
   for (let at = 0; at < count; at++) {
     const kind = kinds[at];
-    if (kind !== Kind.Comment && kind !== Kind.LineComment) continue;
+    if (kind !== TokenKind.Comment && kind !== TokenKind.LineComment) continue;
     const start = starts[at]!;
     const written = text.slice(start, ends[at]);
-    const comment = kind === Kind.LineComment ? written.replace(/\r?\n$/, "") : written;
+    const comment = kind === TokenKind.LineComment ? written.replace(/\r?\n$/, "") : written;
     comments.push({ text: comment, file, start, end: start + comment.length });
   }
   return comments;

@@ -11,7 +11,7 @@ import { matchBrackets } from "../scan/brackets.ts";
 import { explainInvalidToken } from "../scan/invalid-tokens.ts";
 import { scan } from "../scan/scan.ts";
 import type { ScanMode } from "../scan/scanner.ts";
-import { Kind, type Tokens } from "../scan/tokens.ts";
+import { TokenKind, type Tokens } from "../scan/tokens.ts";
 import type { Expression, KeywordLiteral } from "../tree.ts";
 
 /**
@@ -55,7 +55,7 @@ export interface Parser {
 /**
  * The function that parses an expression. It is passed to the parsers of constructs that contain nested expressions.
  */
-export type ParseExpression = (p: Parser) => Expression;
+export type ExpressionParser = (p: Parser) => Expression;
 
 export function createParser(file: SourceFile, mode: ScanMode): Parser {
   const tokens = scan(file.text, mode);
@@ -77,15 +77,15 @@ export function createParser(file: SourceFile, mode: ScanMode): Parser {
 }
 
 /** Returns the kind of the next token, after skipping comments and insignificant newlines. */
-export function peek(p: Parser): Kind {
+export function peek(p: Parser): TokenKind {
   const { kinds } = p.tokens;
   for (;;) {
-    const kind = kinds[p.at] as Kind;
-    if (kind === Kind.LineComment) {
-      if (p.newlines) return Kind.Newline;
-    } else if (kind === Kind.Newline) {
+    const kind = kinds[p.at] as TokenKind;
+    if (kind === TokenKind.LineComment) {
+      if (p.newlines) return TokenKind.Newline;
+    } else if (kind === TokenKind.Newline) {
       if (p.newlines) return kind;
-    } else if (kind !== Kind.Comment) {
+    } else if (kind !== TokenKind.Comment) {
       return kind;
     }
     p.at++;
@@ -99,7 +99,7 @@ export function advance(p: Parser): void {
 }
 
 /** Consumes the next token if it has the given kind, and returns whether it did. */
-export function accept(p: Parser, kind: Kind): boolean {
+export function accept(p: Parser, kind: TokenKind): boolean {
   if (peek(p) !== kind) return false;
   advance(p);
   return true;
@@ -111,7 +111,7 @@ export const tokenStart = (p: Parser): number => p.tokens.starts[p.at]!;
 export const tokenText = (p: Parser): string => p.text.slice(p.tokens.starts[p.at], p.tokens.ends[p.at]);
 
 export const isKeyword = (p: Parser, keyword: string): boolean =>
-  peek(p) === Kind.Identifier && tokenText(p) === keyword;
+  peek(p) === TokenKind.Identifier && tokenText(p) === keyword;
 
 /**
  * Reports an error and marks the parser as failed until a caller recovers. Does nothing if the parser has already
@@ -150,7 +150,7 @@ export function reportSyntaxError(
 export function failHere(p: Parser, code: string, summary: string, detail: string): void {
   if (p.failed) return;
   const kind = peek(p);
-  const atLineEnd = kind === Kind.Newline || kind === Kind.EndOfFile;
+  const atLineEnd = kind === TokenKind.Newline || kind === TokenKind.EndOfFile;
   const start = atLineEnd ? Math.max(0, p.lastEnd - 1) : tokenStart(p);
   const end = atLineEnd ? p.lastEnd : p.tokens.ends[p.at]!;
   const known = explainInvalidToken(p.tokens, p.at, p.text);

@@ -2,13 +2,13 @@
  * @module Finds the position at which parsing can resume after an error, so that one run reports all errors in a file.
  */
 import { closingKinds } from "../scan/brackets.ts";
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 import type { Expression } from "../tree.ts";
 import {
   describeLine,
+  type ExpressionParser,
   fail,
   failHere,
-  type ParseExpression,
   type Parser,
   peek,
   placeholder,
@@ -33,8 +33,8 @@ export function recoverInList(p: Parser, first: number, end: number, newlines: b
       if (p.matchingBrackets[at] === -1) return;
       at = p.matchingBrackets[at]!;
     } else if (at >= p.at) {
-      if (kind === Kind.Comma) break;
-      if (newlines && (kind === Kind.Newline || kind === Kind.LineComment)) break;
+      if (kind === TokenKind.Comma) break;
+      if (newlines && (kind === TokenKind.Newline || kind === TokenKind.LineComment)) break;
     }
   }
   p.at = Math.min(at, end);
@@ -84,7 +84,7 @@ function recoverByIndentation(p: Parser, first: number, end: number): void {
   while (from > first + 1 && !isLineEnd(kinds[from - 1]!)) from--;
   for (let at = from; at < end; at++) {
     if (!isLineEnd(kinds[at - 1]!)) continue;
-    const closes = kinds[at] === Kind.CloseBrace && indentationAt(at) < limit;
+    const closes = kinds[at] === TokenKind.CloseBrace && indentationAt(at) < limit;
     if (closes || (looksLikeItem(p, at) && indentationAt(at) <= limit)) {
       p.at = at;
       return;
@@ -93,17 +93,17 @@ function recoverByIndentation(p: Parser, first: number, end: number): void {
   p.at = Math.max(p.at, end);
 }
 
-const isLineEnd = (kind: number): boolean => kind === Kind.Newline || kind === Kind.LineComment;
+const isLineEnd = (kind: number): boolean => kind === TokenKind.Newline || kind === TokenKind.LineComment;
 
 /** Checks whether the tokens at `start` have the form `name =` or form a block header. */
 function looksLikeItem(p: Parser, start: number): boolean {
   const { kinds } = p.tokens;
-  if (kinds[start] !== Kind.Identifier) return false;
-  if (kinds[start + 1] === Kind.Assign) return true;
+  if (kinds[start] !== TokenKind.Identifier) return false;
+  if (kinds[start + 1] === TokenKind.Assign) return true;
   for (let at = start + 1; ; at++) {
-    if (kinds[at] === Kind.OpenBrace) return true;
-    if (kinds[at] === Kind.OpenQuote && p.matchingBrackets[at] !== -1) at = p.matchingBrackets[at]!;
-    else if (kinds[at] !== Kind.Identifier) return false;
+    if (kinds[at] === TokenKind.OpenBrace) return true;
+    if (kinds[at] === TokenKind.OpenQuote && p.matchingBrackets[at] !== -1) at = p.matchingBrackets[at]!;
+    else if (kinds[at] !== TokenKind.Identifier) return false;
   }
 }
 
@@ -116,9 +116,9 @@ export function indentation(p: Parser, offset: number): number {
 }
 
 const bracketNames: Readonly<Record<number, readonly [name: string, closer: string]>> = {
-  [Kind.OpenBrace]: ["brace", "}"],
-  [Kind.OpenBracket]: ["bracket", "]"],
-  [Kind.OpenParenthesis]: ["parenthesis", ")"],
+  [TokenKind.OpenBrace]: ["brace", "}"],
+  [TokenKind.OpenBracket]: ["bracket", "]"],
+  [TokenKind.OpenParenthesis]: ["parenthesis", ")"],
 };
 
 /**
@@ -140,8 +140,8 @@ export function failInBrackets(
  * Parses an expression inside brackets. At the end of the file, reports the bracket as unclosed rather than the
  * expression as missing.
  */
-export function parseInBrackets(p: Parser, opener: number, parseExpression: ParseExpression): Expression {
-  if (peek(p) !== Kind.EndOfFile) return parseExpression(p);
+export function parseInBrackets(p: Parser, opener: number, parseExpression: ExpressionParser): Expression {
+  if (peek(p) !== TokenKind.EndOfFile) return parseExpression(p);
   failUnclosed(p, opener);
   return placeholder(p);
 }

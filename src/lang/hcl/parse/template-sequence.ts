@@ -1,22 +1,22 @@
 /** @module Parses template sequences, which are interpolations (`${ … }`) and directives (`%{ … }`). */
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { Kind } from "../scan/tokens.ts";
+import { TokenKind } from "../scan/tokens.ts";
 import type { TemplateInterpolation } from "../tree.ts";
 import {
   accept,
   advance,
   describeLine,
+  type ExpressionParser,
   fail,
   failHere,
   isKeyword,
-  type ParseExpression,
   type Parser,
   peek,
   placeholder,
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import type { Directive } from "./template-tree.ts";
+import type { TemplateDirective } from "./template-tree.ts";
 
 /**
  * Parses the template sequence that starts at the next token, including its closing brace. Returns undefined for an
@@ -26,10 +26,10 @@ import type { Directive } from "./template-tree.ts";
  */
 export function parseSequence(
   p: Parser,
-  kind: Kind,
-  closer: Kind,
-  parseExpression: ParseExpression,
-): TemplateInterpolation | Directive | undefined {
+  kind: TokenKind,
+  closer: TokenKind,
+  parseExpression: ExpressionParser,
+): TemplateInterpolation | TemplateDirective | undefined {
   const opener = p.at;
   const start = tokenStart(p);
   const left = tokenText(p).length === 3;
@@ -37,7 +37,7 @@ export function parseSequence(
   const newlines = p.newlines;
   p.newlines = false;
   p.height = 0;
-  const isInterpolation = kind === Kind.OpenInterpolation;
+  const isInterpolation = kind === TokenKind.OpenInterpolation;
   const expression = isInterpolation ? parseExpression(p) : undefined;
   const directive = isInterpolation ? undefined : parseDirective(p, parseExpression);
   const right = closeSequence(p, opener, closer);
@@ -52,15 +52,15 @@ export function parseSequence(
  * Consumes the closing brace of a sequence, after reporting and skipping any unexpected text. Returns whether the brace
  * has a `~` marker.
  */
-function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean {
+function closeSequence(p: Parser, opener: number, templateCloser: TokenKind): boolean {
   const kind = p.failed ? undefined : peek(p);
-  if (kind !== Kind.CloseSequence) {
+  if (kind !== TokenKind.CloseSequence) {
     const partner = p.matchingBrackets[opener]!;
     const start = p.tokens.starts[opener]!;
     const unclosed =
       partner === -1 ||
-      kind === Kind.EndOfFile ||
-      (kind === Kind.OpenQuote && templateCloser === Kind.CloseQuote);
+      kind === TokenKind.EndOfFile ||
+      (kind === TokenKind.OpenQuote && templateCloser === TokenKind.CloseQuote);
     if (unclosed) {
       const sign = p.text.slice(start, start + 2);
       fail(
@@ -89,14 +89,14 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
 }
 
 /** A directive without its source range and strip markers. */
-type DirectiveContent = Directive extends infer D
-  ? D extends Directive
+type DirectiveContent = TemplateDirective extends infer D
+  ? D extends TemplateDirective
     ? Omit<D, "strip" | keyof SourceRange>
     : never
   : never;
 
-function parseDirective(p: Parser, parseExpression: ParseExpression): DirectiveContent | undefined {
-  const keyword = peek(p) === Kind.Identifier ? tokenText(p) : "";
+function parseDirective(p: Parser, parseExpression: ExpressionParser): DirectiveContent | undefined {
+  const keyword = peek(p) === TokenKind.Identifier ? tokenText(p) : "";
   switch (keyword) {
     case "if":
       advance(p);
@@ -119,7 +119,7 @@ function parseDirective(p: Parser, parseExpression: ParseExpression): DirectiveC
   return undefined;
 }
 
-function parseFor(p: Parser, parseExpression: ParseExpression): DirectiveContent {
+function parseFor(p: Parser, parseExpression: ExpressionParser): DirectiveContent {
   const names = parseForNames(p, "a for directive", "%{ for NAME in COLLECTION }");
   const collection = p.failed ? placeholder(p) : parseExpression(p);
   return { kind: "for", ...names, collection };
@@ -133,7 +133,7 @@ export function parseForNames(
 ): { readonly keyName: string | undefined; readonly valueName: string } {
   const explanation = `The syntax is ${syntax}. Use "KEY, NAME" to access both the key and the value.`;
   const name = (): string => {
-    if (peek(p) !== Kind.Identifier) {
+    if (peek(p) !== TokenKind.Identifier) {
       failHere(
         p,
         "missing-loop-variable",
@@ -147,7 +147,7 @@ export function parseForNames(
     return text;
   };
   const first = name();
-  const second = !p.failed && accept(p, Kind.Comma) ? name() : undefined;
+  const second = !p.failed && accept(p, TokenKind.Comma) ? name() : undefined;
   if (!p.failed) {
     if (isKeyword(p, "in")) advance(p);
     else

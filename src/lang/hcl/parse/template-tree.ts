@@ -3,20 +3,20 @@
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type {
   Expression,
-  Strip,
   TemplateFor,
   TemplateIf,
   TemplateInterpolation,
   TemplateLiteral,
   TemplatePart,
+  TemplateStripMarkers,
 } from "../tree.ts";
 import { checkDepth, describeLine, fail, type Parser } from "./parser.ts";
 
 /** An element of a template before its directives are nested. */
-export type TemplatePiece = TemplateLiteral | TemplateInterpolation | Directive;
+export type TemplatePiece = TemplateLiteral | TemplateInterpolation | TemplateDirective;
 
 /** A single `%{ … }` sequence: `if`, `else`, `endif`, `for` or `endfor`. */
-export type Directive = SourceRange & { readonly strip: Strip } & (
+export type TemplateDirective = SourceRange & { readonly strip: TemplateStripMarkers } & (
     | { readonly kind: "if"; readonly condition: Expression }
     | {
         readonly kind: "for";
@@ -27,7 +27,7 @@ export type Directive = SourceRange & { readonly strip: Strip } & (
     | { readonly kind: "else" | "endif" | "endfor" }
   );
 
-type OpeningDirective = Directive & { kind: "if" | "for" };
+type OpeningDirective = TemplateDirective & { kind: "if" | "for" };
 
 /** An `if` or `for` directive whose end has not been reached yet. */
 interface UnclosedDirective {
@@ -35,7 +35,7 @@ interface UnclosedDirective {
   /** The parts collected so far for the current branch. */
   parts: TemplatePart[];
   then: TemplatePart[] | undefined;
-  elseStrip: Strip | undefined;
+  elseStrip: TemplateStripMarkers | undefined;
 }
 
 /**
@@ -78,7 +78,7 @@ export function buildTemplate(p: Parser, pieces: readonly TemplatePiece[], opene
   return root;
 }
 
-function startElse(p: Parser, piece: Directive, open: UnclosedDirective | undefined): boolean {
+function startElse(p: Parser, piece: TemplateDirective, open: UnclosedDirective | undefined): boolean {
   if (open?.opening.kind === "if" && open.then === undefined) {
     open.then = open.parts;
     open.parts = [];
@@ -105,7 +105,7 @@ function startElse(p: Parser, piece: Directive, open: UnclosedDirective | undefi
 function closeDirective(
   p: Parser,
   { opening, ...open }: UnclosedDirective,
-  end: Directive,
+  end: TemplateDirective,
 ): TemplateIf | TemplateFor {
   const range = { file: p.file, start: opening.start, end: end.end };
   if (opening.kind === "for") {
@@ -129,7 +129,7 @@ function closeDirective(
   };
 }
 
-function failAtEnd(p: Parser, piece: Directive, open: UnclosedDirective | undefined): void {
+function failAtEnd(p: Parser, piece: TemplateDirective, open: UnclosedDirective | undefined): void {
   const detail =
     open === undefined
       ? "This directive has no matching opening directive."

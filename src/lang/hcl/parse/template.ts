@@ -6,14 +6,14 @@
  */
 import { identifierPattern } from "../../../values/strings.ts";
 import { leadingWhiteSpace, trimEnd } from "../scan/characters.ts";
-import { Kind } from "../scan/tokens.ts";
-import type { Template, TemplatePart } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { TemplateExpression, TemplatePart } from "../tree.ts";
 import { decodeToken, hasEscapes, normalizeText } from "./literal.ts";
 import {
   advance,
+  type ExpressionParser,
   fail,
   failHere,
-  type ParseExpression,
   type Parser,
   peek,
   recordHeight,
@@ -26,14 +26,14 @@ import { parseSequence } from "./template-sequence.ts";
 import { buildTemplate, type TemplatePiece } from "./template-tree.ts";
 
 /** Parses the quoted template or heredoc at the current position. */
-export function parseTemplate(p: Parser, parseExpression: ParseExpression): Template {
+export function parseTemplate(p: Parser, parseExpression: ExpressionParser): TemplateExpression {
   const opener = p.at;
   const start = tokenStart(p);
   const introducer = tokenText(p);
-  const quoted = peek(p) === Kind.OpenQuote;
+  const quoted = peek(p) === TokenKind.OpenQuote;
   advance(p);
   const indented = introducer.startsWith("<<-");
-  const closer = quoted ? Kind.CloseQuote : Kind.CloseHeredoc;
+  const closer = quoted ? TokenKind.CloseQuote : TokenKind.CloseHeredoc;
   const parts = parseParts(p, closer, opener, indented, parseExpression);
   if (peek(p) === closer) advance(p);
   recordHeight(p, p.height, start);
@@ -77,10 +77,10 @@ function readMarker(p: Parser, introducer: string, start: number): string {
  */
 export function parseParts(
   p: Parser,
-  closer: Kind,
+  closer: TokenKind,
   opener: number,
   indented: boolean,
-  parseExpression: ParseExpression,
+  parseExpression: ExpressionParser,
 ): TemplatePart[] {
   const pieces: TemplatePiece[] = [];
   let height = 0;
@@ -89,17 +89,17 @@ export function parseParts(
   for (;;) {
     const kind = peek(p);
     if (kind === closer) break;
-    if (kind === Kind.QuotedText || kind === Kind.PlainText) {
+    if (kind === TokenKind.QuotedText || kind === TokenKind.PlainText) {
       parseText(p, kind, pieces, stripNext, indented);
       stripNext = false;
-    } else if (kind === Kind.OpenInterpolation || kind === Kind.OpenDirective) {
+    } else if (kind === TokenKind.OpenInterpolation || kind === TokenKind.OpenDirective) {
       if (tokenText(p).length === 3) stripLast(pieces);
       const piece = parseSequence(p, kind, closer, parseExpression);
       height = Math.max(height, p.height);
       stripNext = piece?.strip.right ?? false;
       if (piece !== undefined) pieces.push(piece);
       if (p.failed) break;
-    } else if (kind === Kind.BrokenLine && p.tokens.ends[p.at]! > tokenStart(p)) {
+    } else if (kind === TokenKind.BrokenLine && p.tokens.ends[p.at]! > tokenStart(p)) {
       if (brokenLines++ === 0) reportMultilineString(p, opener);
       advance(p);
     } else {
@@ -117,12 +117,18 @@ export function parseParts(
  *
  * @param strip whether the preceding sequence ended with a `~` marker
  */
-function parseText(p: Parser, kind: Kind, pieces: TemplatePiece[], strip: boolean, indented: boolean): void {
+function parseText(
+  p: Parser,
+  kind: TokenKind,
+  pieces: TemplatePiece[],
+  strip: boolean,
+  indented: boolean,
+): void {
   const { kinds, starts, ends } = p.tokens;
   let last = p.at;
   while (kinds[last + 1] === kind) last++;
   const next = last + 1;
-  const isOpening = kinds[next] === Kind.OpenInterpolation || kinds[next] === Kind.OpenDirective;
+  const isOpening = kinds[next] === TokenKind.OpenInterpolation || kinds[next] === TokenKind.OpenDirective;
   const isStripped = isOpening && ends[next]! - starts[next]! === 3;
   const value = p.text.slice(starts[p.at], ends[last]);
   if (!indented && !strip && !isStripped && !hasEscapes(value)) {
@@ -198,15 +204,15 @@ function reportMultilineString(p: Parser, opener: number): void {
 }
 
 /** Reports a token that is not valid in a template. Returns true if the template ends at that token. */
-function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
-  if (kind === Kind.Invalid) {
+function failAtEnd(p: Parser, kind: TokenKind, opener: number): boolean {
+  if (kind === TokenKind.Invalid) {
     failHere(p, "invalid-character", "Invalid character", "This character is not allowed here. Remove it.");
     p.failed = false;
     advance(p);
     return false;
   }
   const start = opener === -1 ? tokenStart(p) : p.tokens.starts[opener]!;
-  if (p.tokens.kinds[opener] === Kind.OpenHeredoc) {
+  if (p.tokens.kinds[opener] === TokenKind.OpenHeredoc) {
     const end = p.text.indexOf("\n", start);
     const introducer = p.text.slice(start, end).trimEnd();
     const marker = introducer.replace(/^<<-?/, "");
@@ -228,7 +234,7 @@ function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
       start,
       Math.max(start + 1, Math.min(tokenStart(p), p.text.length)),
     );
-    if (kind === Kind.BrokenLine) {
+    if (kind === TokenKind.BrokenLine) {
       p.failed = false;
       advance(p);
     }

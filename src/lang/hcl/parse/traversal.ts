@@ -4,14 +4,14 @@
  * Source: HCL Native Syntax Specification, "Index Operator", "Attribute Access Operator" and "Splat Operators".
  */
 
-import { Kind } from "../scan/tokens.ts";
-import type { Expression, NumberLiteral, Splat, SplatStep } from "../tree.ts";
+import { TokenKind } from "../scan/tokens.ts";
+import type { Expression, NumberLiteral, SplatExpression, SplatStep } from "../tree.ts";
 import {
   accept,
   advance,
+  type ExpressionParser,
   enterNesting,
   failHere,
-  type ParseExpression,
   type Parser,
   peek,
   recordHeight,
@@ -25,12 +25,12 @@ import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 export function parseTraversals(
   p: Parser,
   operand: Expression,
-  parseExpression: ParseExpression,
+  parseExpression: ExpressionParser,
 ): Expression {
   let expression = operand;
   while (!p.failed) {
     const kind = peek(p);
-    if (kind !== Kind.Dot && kind !== Kind.OpenBracket) break;
+    if (kind !== TokenKind.Dot && kind !== TokenKind.OpenBracket) break;
     const height = p.height;
     const step = parseStep(p, parseExpression, false);
     if (step === undefined) break;
@@ -60,29 +60,29 @@ function apply(p: Parser, source: Expression, step: SplatStep): Expression {
  */
 function parseStep(
   p: Parser,
-  parseExpression: ParseExpression,
+  parseExpression: ExpressionParser,
   inAttributeSplat: boolean,
 ): SplatStep | undefined {
   const start = tokenStart(p);
   p.height = 0;
-  if (peek(p) === Kind.OpenBracket) return parseIndex(p, parseExpression, start);
+  if (peek(p) === TokenKind.OpenBracket) return parseIndex(p, parseExpression, start);
   advance(p);
   const kind = peek(p);
-  if (kind === Kind.Identifier) {
+  if (kind === TokenKind.Identifier) {
     const name = tokenText(p);
     advance(p);
     return { kind: "attribute", name, file: p.file, start, end: p.lastEnd };
   }
-  if (kind === Kind.Number) return parseLegacyIndex(p, start);
-  if (kind === Kind.Star && !inAttributeSplat) {
+  if (kind === TokenKind.Number) return parseLegacyIndex(p, start);
+  if (kind === TokenKind.Star && !inAttributeSplat) {
     advance(p);
     return finishSplat(p, "attribute", parseExpression, start);
   }
   failHere(
     p,
-    kind === Kind.Star ? "nested-attribute-splat" : "missing-attribute-name",
-    kind === Kind.Star ? "Nested attribute splat" : "Missing attribute name",
-    kind === Kind.Star
+    kind === TokenKind.Star ? "nested-attribute-splat" : "missing-attribute-name",
+    kind === TokenKind.Star ? "Nested attribute splat" : "Missing attribute name",
+    kind === TokenKind.Star
       ? 'Only attribute names can follow ".*". Use the full splat operator, [*], for the outer list.'
       : 'A dot must be followed by an attribute name. For a key that is not an identifier, use brackets and quotes, as in object["my key"].',
   );
@@ -108,12 +108,12 @@ function parseLegacyIndex(p: Parser, start: number): SplatStep {
   return { kind: "index", key, legacy: true, file: p.file, start, end: p.lastEnd };
 }
 
-function parseIndex(p: Parser, parseExpression: ParseExpression, start: number): SplatStep | undefined {
+function parseIndex(p: Parser, parseExpression: ExpressionParser, start: number): SplatStep | undefined {
   const opener = p.at;
   advance(p);
-  if (peek(p) === Kind.Star) {
+  if (peek(p) === TokenKind.Star) {
     advance(p);
-    if (!accept(p, Kind.CloseBracket)) {
+    if (!accept(p, TokenKind.CloseBracket)) {
       failInBrackets(
         p,
         opener,
@@ -128,7 +128,7 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
   const { newlines } = p;
   p.newlines = false;
   const key = parseInBrackets(p, opener, parseExpression);
-  if (p.failed || peek(p) !== Kind.CloseBracket) {
+  if (p.failed || peek(p) !== TokenKind.CloseBracket) {
     failInBrackets(
       p,
       opener,
@@ -146,8 +146,8 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
 
 function finishSplat(
   p: Parser,
-  form: Splat["form"],
-  parseExpression: ParseExpression,
+  form: SplatExpression["form"],
+  parseExpression: ExpressionParser,
   start: number,
 ): SplatStep {
   const steps: SplatStep[] = [];
@@ -155,7 +155,7 @@ function finishSplat(
   if (!enterNesting(p)) return { kind: "splat", form, steps, file: p.file, start, end: p.lastEnd };
   while (!p.failed) {
     const kind = peek(p);
-    if (kind !== Kind.Dot && (kind !== Kind.OpenBracket || form === "attribute")) break;
+    if (kind !== TokenKind.Dot && (kind !== TokenKind.OpenBracket || form === "attribute")) break;
     const step = parseStep(p, parseExpression, form === "attribute");
     if (step !== undefined) steps.push(step);
     height = Math.max(height, p.height);

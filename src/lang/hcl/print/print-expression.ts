@@ -3,14 +3,21 @@ import { isIdentifier } from "../../../values/strings.ts";
 import type {
   BinaryOperator,
   Expression,
-  For,
+  ForExpression,
   FunctionCall,
   ObjectExpression,
   ObjectItem,
-  Splat,
+  SplatExpression,
   SplatStep,
 } from "../tree.ts";
-import { concatenate, enclose, type Fragment, fragment, isMultiline, separate } from "./print-fragment.ts";
+import {
+  concatenate,
+  enclose,
+  fragment,
+  isMultiline,
+  type PrintedFragment,
+  separate,
+} from "./print-fragment.ts";
 import { printTemplate } from "./print-template.ts";
 import { quote } from "./quote.ts";
 
@@ -53,7 +60,7 @@ function getPrecedence(expression: Expression): number {
 }
 
 /** Prints an expression as a fragment of unformatted source text. */
-export function print(expression: Expression): Fragment {
+export function print(expression: Expression): PrintedFragment {
   switch (expression.kind) {
     case "number":
       return fragment(expression.text);
@@ -99,14 +106,14 @@ export function print(expression: Expression): Fragment {
  * Prints the value of an attribute or object item, where newlines are significant. An object is printed with one item
  * per line.
  */
-export function printValue(expression: Expression): Fragment {
+export function printValue(expression: Expression): PrintedFragment {
   const printed = expression.kind === "object" ? printObject(expression, true) : print(expression);
   return printed.needsParentheses ? parenthesize(printed) : printed;
 }
 
-const parenthesize = (inner: Fragment): Fragment => enclose("(", [inner], ")");
+const parenthesize = (inner: PrintedFragment): PrintedFragment => enclose("(", [inner], ")");
 
-const printOperand = (expression: Expression, minimumPrecedence: number): Fragment =>
+const printOperand = (expression: Expression, minimumPrecedence: number): PrintedFragment =>
   getPrecedence(expression) < minimumPrecedence ? parenthesize(print(expression)) : print(expression);
 
 /**
@@ -115,7 +122,7 @@ const printOperand = (expression: Expression, minimumPrecedence: number): Fragme
  * @param byDot whether the access starts with a dot, which a preceding number or attribute splat would absorb. A full
  *   splat absorbs any access.
  */
-function printSource(source: Expression, byDot: boolean): Fragment {
+function printSource(source: Expression, byDot: boolean): PrintedFragment {
   const absorbs = source.kind === "splat" && (source.form === "full" || byDot);
   const isNumber = source.kind === "number";
   const isHeredoc = source.kind === "template" && source.form === "heredoc";
@@ -128,12 +135,12 @@ function printSource(source: Expression, byDot: boolean): Fragment {
  * Prints an attribute access. A name that is not an identifier, which occurs only in generated trees, is printed as an
  * index.
  */
-const printAttribute = (object: Expression, name: string): Fragment =>
+const printAttribute = (object: Expression, name: string): PrintedFragment =>
   isIdentifier(name)
     ? concatenate(printSource(object, true), ".", name)
     : concatenate(printSource(object, false), `[${quote(name)}]`);
 
-function printIndex(collection: Expression, key: Expression, legacy: boolean): Fragment {
+function printIndex(collection: Expression, key: Expression, legacy: boolean): PrintedFragment {
   // Use brackets for the second of two legacy indexes, because the `0.1` in `a.0.1` would be scanned as a decimal
   // number.
   const byDot = legacy && key.kind === "number" && !(collection.kind === "index" && collection.legacy);
@@ -141,7 +148,7 @@ function printIndex(collection: Expression, key: Expression, legacy: boolean): F
   return byDot ? concatenate(source, ".", print(key)) : concatenate(source, enclose("[", [print(key)], "]"));
 }
 
-function printSplat({ form, source, steps }: Splat): Fragment {
+function printSplat({ form, source, steps }: SplatExpression): PrintedFragment {
   const chained = steps.some((step, index) => isLegacyIndex(step) && isLegacyIndex(steps[index - 1]));
   if (form === "attribute" && chained) {
     return parenthesize(
@@ -154,10 +161,10 @@ function printSplat({ form, source, steps }: Splat): Fragment {
 
 const isLegacyIndex = (step: SplatStep | undefined): boolean => step?.kind === "index" && step.legacy;
 
-const printSteps = (steps: readonly SplatStep[]): Fragment[] =>
+const printSteps = (steps: readonly SplatStep[]): PrintedFragment[] =>
   steps.map((step, index) => printStep(step, !isLegacyIndex(steps[index - 1])));
 
-function printStep(step: SplatStep, mayBeLegacy: boolean): Fragment {
+function printStep(step: SplatStep, mayBeLegacy: boolean): PrintedFragment {
   switch (step.kind) {
     case "attribute":
       return fragment(`.${step.name}`);
@@ -170,7 +177,7 @@ function printStep(step: SplatStep, mayBeLegacy: boolean): Fragment {
   }
 }
 
-function printCall({ name, args, expandFinal }: FunctionCall): Fragment {
+function printCall({ name, args, expandFinal }: FunctionCall): PrintedFragment {
   const printed = args.map(print);
   const end = expandFinal ? "...)" : ")";
   const width = printed.reduce((sum, arg) => sum + arg.text.length + 2, name.length);
@@ -179,7 +186,7 @@ function printCall({ name, args, expandFinal }: FunctionCall): Fragment {
   return enclose(`${name}(\n`, separate(printed, ",\n"), `\n${end}`);
 }
 
-function printList(open: string, items: readonly Fragment[], close: string): Fragment {
+function printList(open: string, items: readonly PrintedFragment[], close: string): PrintedFragment {
   const width = items.reduce((sum, item) => sum + item.text.length + 2, 0);
   const multiline = width > maximumWidth || (items.length > 1 && items.some(isMultiline));
   if (!multiline) return enclose(open, separate(items, ", "), close);
@@ -191,7 +198,7 @@ function printList(open: string, items: readonly Fragment[], close: string): Fra
  *
  * @param multiline whether to put each item on its own line even if the object would fit on one
  */
-function printObject({ items }: ObjectExpression, multiline: boolean): Fragment {
+function printObject({ items }: ObjectExpression, multiline: boolean): PrintedFragment {
   if (items.length === 0) return fragment("{}");
   const printed = items.map((item, index) =>
     concatenate(printKey(item, index), " = ", printValue(item.value)),
@@ -204,7 +211,7 @@ function printObject({ items }: ObjectExpression, multiline: boolean): Fragment 
 }
 
 /** Prints an object key. A name is quoted if it is not an identifier, is `null`, or is `for` in the first position. */
-function printKey({ key }: ObjectItem, index: number): Fragment {
+function printKey({ key }: ObjectItem, index: number): PrintedFragment {
   if (key.kind === "variable") {
     const isBare = isIdentifier(key.name) && key.name !== "null" && !(key.name === "for" && index === 0);
     return fragment(isBare ? key.name : quote(key.name));
@@ -213,7 +220,7 @@ function printKey({ key }: ObjectItem, index: number): Fragment {
   return printed.needsParentheses || printed.endsInHeredoc ? parenthesize(printed) : printed;
 }
 
-function printFor(expression: For): Fragment {
+function printFor(expression: ForExpression): PrintedFragment {
   const { keyName, valueName, collection, key, value, condition, grouped } = expression;
   const names = keyName === undefined ? valueName : `${keyName}, ${valueName}`;
   const [open, close] = key === undefined ? ["[", "]"] : ["{ ", " }"];

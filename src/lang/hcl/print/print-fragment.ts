@@ -6,7 +6,7 @@
  */
 
 /** A piece of printed source text. */
-export interface Fragment {
+export interface PrintedFragment {
   readonly text: string;
   /** Whether the text ends with a heredoc's end marker. */
   readonly endsInHeredoc: boolean;
@@ -17,16 +17,21 @@ export interface Fragment {
   readonly needsParentheses: boolean;
 }
 
-export const fragment = (text: string): Fragment => ({ text, endsInHeredoc: false, needsParentheses: false });
+export const fragment = (text: string): PrintedFragment => ({
+  text,
+  endsInHeredoc: false,
+  needsParentheses: false,
+});
 
 /** Concatenates the fragments and strings that are passed as arguments. */
-export const concatenate = (...pieces: readonly (Fragment | string)[]): Fragment => joinFragments(pieces);
+export const concatenate = (...pieces: readonly (PrintedFragment | string)[]): PrintedFragment =>
+  joinFragments(pieces);
 
 /**
  * Concatenates an array of fragments and strings. It accepts an array because a template can have more parts than
  * JavaScript allows as call arguments.
  */
-export function joinFragments(pieces: readonly (Fragment | string)[]): Fragment {
+export function joinFragments(pieces: readonly (PrintedFragment | string)[]): PrintedFragment {
   let text = "";
   let endsInHeredoc = false;
   let needsParentheses = false;
@@ -42,13 +47,20 @@ export function joinFragments(pieces: readonly (Fragment | string)[]): Fragment 
 }
 
 /** Encloses content in brackets or quotes, inside which a newline cannot end the attribute. */
-export const enclose = (open: string, content: readonly (Fragment | string)[], close: string): Fragment => ({
+export const enclose = (
+  open: string,
+  content: readonly (PrintedFragment | string)[],
+  close: string,
+): PrintedFragment => ({
   ...joinFragments([open, ...content, close]),
   needsParentheses: false,
 });
 
 /** Inserts a separator between adjacent fragments. */
-export const separate = (pieces: readonly Fragment[], separator: string): (Fragment | string)[] =>
+export const separate = (
+  pieces: readonly PrintedFragment[],
+  separator: string,
+): (PrintedFragment | string)[] =>
   pieces.flatMap((piece, index) => (index === 0 ? [piece] : [separator, piece]));
 
-export const isMultiline = ({ text }: Fragment): boolean => text.includes("\n");
+export const isMultiline = ({ text }: PrintedFragment): boolean => text.includes("\n");

@@ -5,32 +5,32 @@
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../parse/parse.ts";
 import { isWhiteSpace } from "../scan/characters.ts";
-import type { Expression, Strip, Template, TemplatePart } from "../tree.ts";
-import { enclose, type Fragment, joinFragments } from "./print-fragment.ts";
+import type { Expression, TemplateExpression, TemplatePart, TemplateStripMarkers } from "../tree.ts";
+import { enclose, joinFragments, type PrintedFragment } from "./print-fragment.ts";
 import { escapeQuoted } from "./quote.ts";
 
-type PrintExpression = (expression: Expression) => Fragment;
+type ExpressionPrinter = (expression: Expression) => PrintedFragment;
 
 /** An element of a template whose directives have been flattened. */
-type Piece =
+type FlatTemplatePart =
   | { readonly kind: "text"; readonly value: string }
   | {
       readonly kind: "sequence";
       readonly sign: "$" | "%";
-      readonly content: Fragment;
-      readonly strip: Strip;
+      readonly content: PrintedFragment;
+      readonly strip: TemplateStripMarkers;
     };
 
-export function printTemplate(template: Template, print: PrintExpression): Fragment {
+export function printTemplate(template: TemplateExpression, print: ExpressionPrinter): PrintedFragment {
   const pieces = flatten(template.parts, print);
   return (template.heredoc && printHeredoc(template, template.heredoc, pieces)) ?? printQuoted(pieces);
 }
 
-function flatten(parts: readonly TemplatePart[], print: PrintExpression): Piece[] {
+function flatten(parts: readonly TemplatePart[], print: ExpressionPrinter): FlatTemplatePart[] {
   return parts.flatMap((part) => flattenPart(part, print));
 }
 
-function flattenPart(part: TemplatePart, print: PrintExpression): Piece[] {
+function flattenPart(part: TemplatePart, print: ExpressionPrinter): FlatTemplatePart[] {
   switch (part.kind) {
     case "literal":
       return [{ kind: "text", value: part.value }];
@@ -55,14 +55,17 @@ function flattenPart(part: TemplatePart, print: PrintExpression): Piece[] {
   }
 }
 
-const directive = (strip: Strip, ...content: (Fragment | string)[]): Piece => ({
+const directive = (
+  strip: TemplateStripMarkers,
+  ...content: (PrintedFragment | string)[]
+): FlatTemplatePart => ({
   kind: "sequence",
   sign: "%",
   content: joinFragments(content),
   strip,
 });
 
-const noStrip: Strip = { left: false, right: false };
+const noStrip: TemplateStripMarkers = { left: false, right: false };
 
 /**
  * Prints a template as a quoted string.
@@ -70,7 +73,7 @@ const noStrip: Strip = { left: false, right: false };
  * The parser has already applied the `~` whitespace markers, so a marker is omitted if it would now remove more
  * whitespace. Text that a marker removed entirely is printed as one space.
  */
-function printQuoted(pieces: readonly Piece[]): Fragment {
+function printQuoted(pieces: readonly FlatTemplatePart[]): PrintedFragment {
   const printed = pieces.map((piece, at) => {
     const [before, after] = [pieces[at - 1], pieces[at + 1]];
     if (piece.kind === "text") return piece.value === "" ? " " : escapeBefore(piece.value, after);
@@ -85,7 +88,7 @@ function printQuoted(pieces: readonly Piece[]): Fragment {
  * Escapes literal text for a quoted string. A `$` directly before `${` is printed as `\u0024`, because `$${` would be
  * read as an escape sequence. The same applies to `%` before `%{`.
  */
-function escapeBefore(value: string, after: Piece | undefined): string {
+function escapeBefore(value: string, after: FlatTemplatePart | undefined): string {
   const text = escapeQuoted(value);
   if (after?.kind !== "sequence" || !value.endsWith(after.sign)) return text;
   return `${text.slice(0, -1)}${after.sign === "$" ? "\\u0024" : "\\u0025"}`;
@@ -95,15 +98,18 @@ const startsWithWhiteSpace = (text: string): boolean => text !== "" && isWhiteSp
 const endsWithWhiteSpace = (text: string): boolean =>
   text !== "" && isWhiteSpace(text.charCodeAt(text.length - 1));
 
-const printSequence = (sign: string, content: Fragment, { left, right }: Strip): Fragment =>
-  enclose(`${sign}{${left ? "~ " : ""}`, [content], `${right ? " ~" : ""}}`);
+const printSequence = (
+  sign: string,
+  content: PrintedFragment,
+  { left, right }: TemplateStripMarkers,
+): PrintedFragment => enclose(`${sign}{${left ? "~ " : ""}`, [content], `${right ? " ~" : ""}}`);
 
 /** Prints a template as a heredoc. Returns undefined if parsing the result would not reproduce the template's parts. */
 function printHeredoc(
-  template: Template,
-  { marker, indented }: NonNullable<Template["heredoc"]>,
-  pieces: readonly Piece[],
-): Fragment | undefined {
+  template: TemplateExpression,
+  { marker, indented }: NonNullable<TemplateExpression["heredoc"]>,
+  pieces: readonly FlatTemplatePart[],
+): PrintedFragment | undefined {
   const content = pieces.map((piece, at) => {
     if (piece.kind === "sequence") return printSequence(piece.sign, piece.content, piece.strip).text;
     return heredocText(piece.value, pieces[at - 1], pieces[at + 1]);
@@ -123,7 +129,11 @@ function printHeredoc(
  * A marker strips only one line, so a newline protects leading whitespace. A space is appended to protect trailing
  * whitespace, or to keep a trailing `$` from forming the escape `$${`.
  */
-function heredocText(value: string, before: Piece | undefined, after: Piece | undefined): string {
+function heredocText(
+  value: string,
+  before: FlatTemplatePart | undefined,
+  after: FlatTemplatePart | undefined,
+): string {
   const text = value.replace(/[$%](?=\{)/g, "$&$&");
   const strippedLeft = before?.kind === "sequence" && before.strip.right;
   const strippedRight = after?.kind === "sequence" && after.strip.left;

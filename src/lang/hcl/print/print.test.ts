@@ -5,7 +5,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { formatText } from "../format/format.ts";
 import { outline, outlineBody } from "../outline.test-helper.ts";
 import { parseExpression, parseFile } from "../parse/parse.ts";
-import type { Body, Expression } from "../tree.ts";
+import type { Expression, HclBody } from "../tree.ts";
 import { printBody, printExpression } from "./print.ts";
 
 function reparse(text: string): string {
@@ -170,7 +170,7 @@ function normalizeTree(node: unknown): unknown {
 }
 const outlineNormalizedExpression = (expression: Expression): string =>
   outline(normalizeTree(expression) as Expression);
-const outlineNormalizedBody = (body: Body): string => outlineBody(normalizeTree(body) as Body);
+const outlineNormalizedBody = (body: HclBody): string => outlineBody(normalizeTree(body) as HclBody);
 
 describe("properties", () => {
   test("parses a printed expression back to an equivalent tree", () => {

@@ -2,7 +2,7 @@
 import { canonicalTokens } from "../format/format.ts";
 import { layOut } from "../format/format-layout.ts";
 import { type FormatToken, joinTokens, scanFormatTokens } from "../format/format-tokens.ts";
-import type { Body, Expression } from "../tree.ts";
+import type { Expression, HclBody } from "../tree.ts";
 import { print, printValue } from "./print-expression.ts";
 import { indentHeredocs } from "./print-heredoc.ts";
 import { quote } from "./quote.ts";
@@ -13,7 +13,7 @@ import { quote } from "./quote.ts";
  * Parsing the output yields an equal tree, with two exceptions. As with `tofu fmt`, labels are quoted and an attribute
  * value `"${x}"` becomes `x`. In addition, parentheses are inserted where the structure of the tree requires them.
  */
-export function printBody(body: Body): string {
+export function printBody(body: HclBody): string {
   const text = printItems(body);
   return finish(canonicalTokens(text) ?? scanAndLayOut(text));
 }
@@ -38,7 +38,7 @@ function finish(tokens: readonly FormatToken[]): string {
   return joinTokens(tokens);
 }
 
-function printItems({ items }: Body): string {
+function printItems({ items }: HclBody): string {
   let text = "";
   items.forEach((item, index) => {
     const afterBlock = items[index - 1]?.kind === "block";

@@ -4,17 +4,17 @@
  * Matching runs before parsing. This lets the parser distinguish an unclosed bracket from an unexpected token inside a
  * balanced pair, and skip a whole pair during error recovery.
  */
-import { Kind, type Tokens } from "./tokens.ts";
+import { TokenKind, type Tokens } from "./tokens.ts";
 
 /** The kind of closing token for each kind of opening token. The value is 0 for all other kinds. */
 export const closingKinds = new Uint8Array(64);
-closingKinds[Kind.OpenBrace] = Kind.CloseBrace;
-closingKinds[Kind.OpenBracket] = Kind.CloseBracket;
-closingKinds[Kind.OpenParenthesis] = Kind.CloseParenthesis;
-closingKinds[Kind.OpenQuote] = Kind.CloseQuote;
-closingKinds[Kind.OpenHeredoc] = Kind.CloseHeredoc;
-closingKinds[Kind.OpenInterpolation] = Kind.CloseSequence;
-closingKinds[Kind.OpenDirective] = Kind.CloseSequence;
+closingKinds[TokenKind.OpenBrace] = TokenKind.CloseBrace;
+closingKinds[TokenKind.OpenBracket] = TokenKind.CloseBracket;
+closingKinds[TokenKind.OpenParenthesis] = TokenKind.CloseParenthesis;
+closingKinds[TokenKind.OpenQuote] = TokenKind.CloseQuote;
+closingKinds[TokenKind.OpenHeredoc] = TokenKind.CloseHeredoc;
+closingKinds[TokenKind.OpenInterpolation] = TokenKind.CloseSequence;
+closingKinds[TokenKind.OpenDirective] = TokenKind.CloseSequence;
 
 const isCloser = new Uint8Array(64);
 for (const closer of closingKinds) if (closer !== 0) isCloser[closer] = 1;

@@ -3,7 +3,7 @@
  * languages.
  */
 import { identifierPattern } from "../../../values/strings.ts";
-import { Kind, type Tokens } from "./tokens.ts";
+import { TokenKind, type Tokens } from "./tokens.ts";
 
 /** The diagnostic for an invalid token. */
 export interface InvalidTokenError {
@@ -101,7 +101,7 @@ export function explainInvalidToken(
 ): InvalidTokenError | undefined {
   const start = starts[at]!;
   switch (kinds[at]) {
-    case Kind.Invalid: {
+    case TokenKind.Invalid: {
       const character = text.slice(start, ends[at]);
       return (
         characterErrors[character] ?? {
@@ -111,16 +111,16 @@ export function explainInvalidToken(
         }
       );
     }
-    case Kind.UnclosedComment:
+    case TokenKind.UnclosedComment:
       return {
         code: "unclosed-comment",
         summary: "Unclosed comment",
         detail: 'The comment that starts here is never closed. Add "*/" at the end of the comment.',
         end: start + 2,
       };
-    case Kind.Less:
+    case TokenKind.Less:
       return explainHeredoc(text, start);
-    case Kind.Star:
+    case TokenKind.Star:
       if (text[start - 1] !== "*") break;
       return {
         code: "unknown-operator",

@@ -5,8 +5,8 @@
  */
 import { identifierPattern } from "../../../values/strings.ts";
 import { isDigit, isIdentifierPart, isIdentifierStart } from "./characters.ts";
-import { type CodeLevel, charCodes, emit, pop, push, type Scanner } from "./scanner.ts";
-import { Kind } from "./tokens.ts";
+import { type CodeNestingLevel, charCodes, emit, pop, push, type Scanner } from "./scanner.ts";
+import { TokenKind } from "./tokens.ts";
 
 /**
  * The token kind of each single-character operator or bracket, indexed by character code. Other characters have the
@@ -14,73 +14,73 @@ import { Kind } from "./tokens.ts";
  */
 const singleCharacterKinds = new Uint8Array(128);
 /** The second character code and the token kind of each two-character operator, indexed by its first character code. */
-const twoCharacterOperators: (readonly [second: number, kind: Kind] | undefined)[] = Array.from({
+const twoCharacterOperators: (readonly [second: number, kind: TokenKind] | undefined)[] = Array.from({
   length: 128,
 });
 for (const [operator, kind] of [
-  ["[", Kind.OpenBracket],
-  ["]", Kind.CloseBracket],
-  ["(", Kind.OpenParenthesis],
-  [")", Kind.CloseParenthesis],
-  [".", Kind.Dot],
-  [",", Kind.Comma],
-  [":", Kind.Colon],
-  ["?", Kind.Question],
-  ["=", Kind.Assign],
-  ["<", Kind.Less],
-  [">", Kind.Greater],
-  ["+", Kind.Plus],
-  ["-", Kind.Minus],
-  ["*", Kind.Star],
-  ["/", Kind.Slash],
-  ["%", Kind.Percent],
-  ["!", Kind.Not],
+  ["[", TokenKind.OpenBracket],
+  ["]", TokenKind.CloseBracket],
+  ["(", TokenKind.OpenParenthesis],
+  [")", TokenKind.CloseParenthesis],
+  [".", TokenKind.Dot],
+  [",", TokenKind.Comma],
+  [":", TokenKind.Colon],
+  ["?", TokenKind.Question],
+  ["=", TokenKind.Assign],
+  ["<", TokenKind.Less],
+  [">", TokenKind.Greater],
+  ["+", TokenKind.Plus],
+  ["-", TokenKind.Minus],
+  ["*", TokenKind.Star],
+  ["/", TokenKind.Slash],
+  ["%", TokenKind.Percent],
+  ["!", TokenKind.Not],
 ] as const) {
   singleCharacterKinds[operator.charCodeAt(0)] = kind;
 }
 for (const [operator, kind] of [
-  ["::", Kind.DoubleColon],
-  ["!=", Kind.NotEqual],
-  ["<=", Kind.LessOrEqual],
-  [">=", Kind.GreaterOrEqual],
-  ["&&", Kind.And],
-  ["||", Kind.Or],
+  ["::", TokenKind.DoubleColon],
+  ["!=", TokenKind.NotEqual],
+  ["<=", TokenKind.LessOrEqual],
+  [">=", TokenKind.GreaterOrEqual],
+  ["&&", TokenKind.And],
+  ["||", TokenKind.Or],
 ] as const) {
   twoCharacterOperators[operator.charCodeAt(0)] = [operator.charCodeAt(1), kind];
 }
 
 /** Skips spaces and tabs, and emits the next code token. */
-export function scanCode(s: Scanner, level: CodeLevel): void {
+export function scanCode(s: Scanner, level: CodeNestingLevel): void {
   const { text } = s;
   let char = text.charCodeAt(s.at);
   while (char === charCodes.space || char === charCodes.tab) char = text.charCodeAt(++s.at);
   if (s.at >= text.length) return;
   if (isIdentifierStart(char < 128 ? char : text.codePointAt(s.at)!)) {
-    emit(s, Kind.Identifier, identifierLength(text, s.at));
+    emit(s, TokenKind.Identifier, identifierLength(text, s.at));
   } else if (isDigit(char)) {
-    emit(s, Kind.Number, numberLength(text, s.at));
+    emit(s, TokenKind.Number, numberLength(text, s.at));
   } else if (!scanSpecial(s, level, char, text.charCodeAt(s.at + 1))) {
     scanOperator(s, char, text.charCodeAt(s.at + 1));
   }
 }
 
 /** Scans a newline, comment, brace or the start of a template. Returns false if the next token is of any other kind. */
-function scanSpecial(s: Scanner, level: CodeLevel, char: number, next: number): boolean {
+function scanSpecial(s: Scanner, level: CodeNestingLevel, char: number, next: number): boolean {
   switch (char) {
     case charCodes.lineFeed:
-      emit(s, Kind.Newline, 1);
+      emit(s, TokenKind.Newline, 1);
       return true;
     case charCodes.carriageReturn:
       if (next !== charCodes.lineFeed) return false;
-      emit(s, Kind.Newline, 2);
+      emit(s, TokenKind.Newline, 2);
       return true;
     case charCodes.quote:
-      emit(s, Kind.OpenQuote, 1);
+      emit(s, TokenKind.OpenQuote, 1);
       push(s, { kind: "quoted" });
       return true;
     case charCodes.openBrace:
       level.braces++;
-      emit(s, Kind.OpenBrace, 1);
+      emit(s, TokenKind.OpenBrace, 1);
       return true;
     case charCodes.closeBrace:
       scanCloseBrace(s, level);
@@ -106,33 +106,33 @@ function scanSpecial(s: Scanner, level: CodeLevel, char: number, next: number): 
 function scanOperator(s: Scanner, char: number, next: number): void {
   const [second, kind] = twoCharacterOperators[char] ?? [];
   if (char === charCodes.equal && (next === charCodes.equal || next === charCodes.greater)) {
-    emit(s, next === charCodes.equal ? Kind.Equal : Kind.FatArrow, 2);
+    emit(s, next === charCodes.equal ? TokenKind.Equal : TokenKind.FatArrow, 2);
   } else if (
     char === charCodes.dot &&
     next === charCodes.dot &&
     s.text.charCodeAt(s.at + 2) === charCodes.dot
   ) {
-    emit(s, Kind.Ellipsis, 3);
+    emit(s, TokenKind.Ellipsis, 3);
   } else if (kind !== undefined && second === next) {
     emit(s, kind, 2);
   } else if (singleCharacterKinds[char]) {
-    emit(s, singleCharacterKinds[char] as Kind, 1);
+    emit(s, singleCharacterKinds[char] as TokenKind, 1);
   } else {
-    emit(s, Kind.Invalid, s.text.codePointAt(s.at)! > 0xffff ? 2 : 1);
+    emit(s, TokenKind.Invalid, s.text.codePointAt(s.at)! > 0xffff ? 2 : 1);
   }
 }
 
-function scanCloseBrace(s: Scanner, level: CodeLevel): void {
+function scanCloseBrace(s: Scanner, level: CodeNestingLevel): void {
   if (level.sequence && level.braces === 0) {
     closeSequence(s, level, 1);
   } else {
     if (level.braces > 0) level.braces--;
-    emit(s, Kind.CloseBrace, 1);
+    emit(s, TokenKind.CloseBrace, 1);
   }
 }
 
-function closeSequence(s: Scanner, level: CodeLevel, length: number): void {
-  emit(s, Kind.CloseSequence, length);
+function closeSequence(s: Scanner, level: CodeNestingLevel, length: number): void {
+  emit(s, TokenKind.CloseSequence, length);
   if (level.sequence && level.braces === 0) pop(s);
   else if (level.braces > 0) level.braces--;
 }
@@ -177,14 +177,14 @@ function numberLength(text: string, start: number): number {
 
 function scanLineComment(s: Scanner): void {
   const end = s.text.indexOf("\n", s.at);
-  if (end === -1) emit(s, Kind.Comment, s.text.length - s.at);
-  else emit(s, Kind.LineComment, end + 1 - s.at);
+  if (end === -1) emit(s, TokenKind.Comment, s.text.length - s.at);
+  else emit(s, TokenKind.LineComment, end + 1 - s.at);
 }
 
 function scanBlockComment(s: Scanner): void {
   const end = s.text.indexOf("*/", s.at + 2);
-  if (end === -1) emit(s, Kind.UnclosedComment, s.text.length - s.at);
-  else emit(s, Kind.Comment, end + 2 - s.at);
+  if (end === -1) emit(s, TokenKind.UnclosedComment, s.text.length - s.at);
+  else emit(s, TokenKind.Comment, end + 2 - s.at);
 }
 
 /**
@@ -201,7 +201,7 @@ function openHeredoc(s: Scanner): boolean {
   heredocIntroducer.lastIndex = s.at;
   const match = heredocIntroducer.exec(s.text);
   if (match === null) return false;
-  emit(s, Kind.OpenHeredoc, match[0].length);
+  emit(s, TokenKind.OpenHeredoc, match[0].length);
   push(s, { kind: "heredoc", marker: match[2]!, lineStart: true });
   return true;
 }

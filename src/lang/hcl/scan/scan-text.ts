@@ -6,19 +6,19 @@
  */
 import { isWhiteSpace } from "./characters.ts";
 import { continuesQuote } from "./scan-broken-quote.ts";
-import { charCodes, emit, type HeredocLevel, pop, push, type Scanner } from "./scanner.ts";
-import { Kind } from "./tokens.ts";
+import { charCodes, emit, type HeredocNestingLevel, pop, push, type Scanner } from "./scanner.ts";
+import { TokenKind } from "./tokens.ts";
 
 /**
  * Scans the token that starts with `$` or `%`. It is the start of a sequence, an escaped sequence or a literal
  * character.
  */
-function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
+function scanMarkerCharacter(s: Scanner, char: number, textKind: TokenKind): void {
   const { text, at } = s;
   const next = text.charCodeAt(at + 1);
   if (next === charCodes.openBrace) {
     const length = text.charCodeAt(at + 2) === charCodes.tilde ? 3 : 2;
-    emit(s, char === charCodes.dollar ? Kind.OpenInterpolation : Kind.OpenDirective, length);
+    emit(s, char === charCodes.dollar ? TokenKind.OpenInterpolation : TokenKind.OpenDirective, length);
     push(s, { kind: "code", sequence: true, braces: 0 });
     return;
   }
@@ -26,7 +26,7 @@ function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
     emit(s, textKind, 3);
     return;
   }
-  emit(s, textKind, textKind === Kind.PlainText && isLastByteOfLine(text, at + 1) ? 2 : 1);
+  emit(s, textKind, textKind === TokenKind.PlainText && isLastByteOfLine(text, at + 1) ? 2 : 1);
 }
 
 /**
@@ -40,16 +40,16 @@ export function scanQuoted(s: Scanner): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
   if (first === charCodes.dollar || first === charCodes.percent) {
-    scanMarkerCharacter(s, first, Kind.QuotedText);
+    scanMarkerCharacter(s, first, TokenKind.QuotedText);
     return;
   }
   if (first === charCodes.quote) {
-    emit(s, Kind.CloseQuote, 1);
+    emit(s, TokenKind.CloseQuote, 1);
     pop(s);
     return;
   }
   const end = quotedTextEnd(text, s.at);
-  if (end > s.at) emit(s, Kind.QuotedText, end - s.at);
+  if (end > s.at) emit(s, TokenKind.QuotedText, end - s.at);
   else scanBrokenLine(s);
 }
 
@@ -81,19 +81,19 @@ function scanBrokenLine(s: Scanner): void {
     char = s.text.charCodeAt(++end);
   }
   if (continuesQuote(s.text, end)) {
-    emit(s, Kind.BrokenLine, end - s.at);
+    emit(s, TokenKind.BrokenLine, end - s.at);
     return;
   }
-  emit(s, Kind.BrokenLine, 0);
+  emit(s, TokenKind.BrokenLine, 0);
   pop(s);
 }
 
-export function scanHeredoc(s: Scanner, level: HeredocLevel): void {
+export function scanHeredoc(s: Scanner, level: HeredocNestingLevel): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
   if (first === charCodes.dollar || first === charCodes.percent) {
     level.lineStart = false;
-    scanMarkerCharacter(s, first, Kind.PlainText);
+    scanMarkerCharacter(s, first, TokenKind.PlainText);
     return;
   }
   const end = plainTextEnd(text, s.at);
@@ -106,18 +106,18 @@ export function scanHeredoc(s: Scanner, level: HeredocLevel): void {
         : 0;
   if (lineEnd === 0) {
     level.lineStart = false;
-    if (end > s.at) emit(s, Kind.PlainText, end - s.at);
-    if (char === charCodes.carriageReturn) emit(s, Kind.Invalid, 1);
+    if (end > s.at) emit(s, TokenKind.PlainText, end - s.at);
+    if (char === charCodes.carriageReturn) emit(s, TokenKind.Invalid, 1);
     return;
   }
   if (level.lineStart && isMarker(text, s.at, end, level.marker)) {
-    emit(s, Kind.CloseHeredoc, end - s.at);
-    emit(s, Kind.Newline, lineEnd);
+    emit(s, TokenKind.CloseHeredoc, end - s.at);
+    emit(s, TokenKind.Newline, lineEnd);
     pop(s);
     return;
   }
   level.lineStart = true;
-  emit(s, Kind.PlainText, end + lineEnd - s.at);
+  emit(s, TokenKind.PlainText, end + lineEnd - s.at);
 }
 
 /** Returns the offset of the next line break, `$` or `%`, or the length of the text if it contains no more of them. */
@@ -150,7 +150,7 @@ export function scanTemplate(s: Scanner): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
   if (first === charCodes.dollar || first === charCodes.percent) {
-    scanMarkerCharacter(s, first, Kind.PlainText);
+    scanMarkerCharacter(s, first, TokenKind.PlainText);
     return;
   }
   let end = plainTextEnd(text, s.at);
@@ -159,5 +159,5 @@ export function scanTemplate(s: Scanner): void {
     else if (end === s.at) end = text.length;
   }
   if (text.charCodeAt(end) === charCodes.lineFeed) end++;
-  emit(s, Kind.PlainText, end - s.at);
+  emit(s, TokenKind.PlainText, end - s.at);
 }

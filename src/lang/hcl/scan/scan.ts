@@ -6,7 +6,7 @@
 import { scanCode } from "./scan-code.ts";
 import { scanHeredoc, scanQuoted, scanTemplate } from "./scan-text.ts";
 import { charCodes, createScanner, type ScanMode } from "./scanner.ts";
-import { Kind, type Tokens } from "./tokens.ts";
+import { TokenKind, type Tokens } from "./tokens.ts";
 
 export function scan(text: string, mode: ScanMode): Tokens {
   const s = createScanner(text, mode);
@@ -26,6 +26,6 @@ export function scan(text: string, mode: ScanMode): Tokens {
         scanTemplate(s);
     }
   }
-  s.buffer.add(Kind.EndOfFile, text.length, text.length);
+  s.buffer.add(TokenKind.EndOfFile, text.length, text.length);
   return s.buffer.tokens();
 }

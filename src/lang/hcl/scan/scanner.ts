@@ -2,7 +2,7 @@
  * @module Defines the scanner state, which consists of the position in the source and a stack of nested template and
  * code levels.
  */
-import { type Kind, TokenBuffer } from "./tokens.ts";
+import { TokenBuffer, type TokenKind } from "./tokens.ts";
 
 /**
  * The kind of input to scan: `configuration` for a configuration file or standalone expression, or `template` for a
@@ -11,14 +11,14 @@ import { type Kind, TokenBuffer } from "./tokens.ts";
 export type ScanMode = "configuration" | "template";
 
 /** A nesting level that contains code: either the top level of a configuration or the inside of a template sequence. */
-export interface CodeLevel {
+export interface CodeNestingLevel {
   readonly kind: "code";
   readonly sequence: boolean;
   /** The number of open braces at this level. */
   braces: number;
 }
 
-export interface HeredocLevel {
+export interface HeredocNestingLevel {
   readonly kind: "heredoc";
   readonly marker: string;
   /** Whether the scanner is at the start of a line, where the end marker can occur. */
@@ -26,24 +26,28 @@ export interface HeredocLevel {
 }
 
 /** One level in the nesting of templates and code. */
-export type Level = CodeLevel | HeredocLevel | { readonly kind: "quoted" } | { readonly kind: "template" };
+export type ScannerNestingLevel =
+  | CodeNestingLevel
+  | HeredocNestingLevel
+  | { readonly kind: "quoted" }
+  | { readonly kind: "template" };
 
 export interface Scanner {
   readonly text: string;
   readonly buffer: TokenBuffer;
-  readonly levels: Level[];
+  readonly levels: ScannerNestingLevel[];
   /** The innermost level, which is the last element of `levels`. */
-  level: Level;
+  level: ScannerNestingLevel;
   at: number;
 }
 
 export function createScanner(text: string, mode: ScanMode): Scanner {
-  const level: Level =
+  const level: ScannerNestingLevel =
     mode === "template" ? { kind: "template" } : { kind: "code", sequence: false, braces: 0 };
   return { text, buffer: new TokenBuffer(text.length), levels: [level], level, at: 0 };
 }
 
-export function push(s: Scanner, level: Level): void {
+export function push(s: Scanner, level: ScannerNestingLevel): void {
   s.levels.push(level);
   s.level = level;
 }
@@ -54,7 +58,7 @@ export function pop(s: Scanner): void {
 }
 
 /** Adds a token that starts at the current position, and advances past it. */
-export function emit(s: Scanner, kind: Kind, length: number): void {
+export function emit(s: Scanner, kind: TokenKind, length: number): void {
   s.buffer.add(kind, s.at, s.at + length);
   s.at += length;
 }

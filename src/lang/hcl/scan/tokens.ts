@@ -1,7 +1,7 @@
 /** @module Defines the token kinds and the compact token list that the parser and formatter use. */
 
 /** The kinds of tokens. `EndOfFile` must be 0, and the binary operators from `Or` to `Percent` must be consecutive. */
-export const Kind = {
+export const TokenKind = {
   EndOfFile: 0,
   /** A line ending, either `\n` or `\r\n`. */
   Newline: 1,
@@ -65,7 +65,7 @@ export const Kind = {
   UnclosedComment: 45,
 } as const;
 
-export type Kind = (typeof Kind)[keyof typeof Kind];
+export type TokenKind = (typeof TokenKind)[keyof typeof TokenKind];
 
 /**
  * The tokens of a source text, stored in parallel arrays.
@@ -94,7 +94,7 @@ export class TokenBuffer {
     this.#ends = new Uint32Array(capacity);
   }
 
-  add(kind: Kind, start: number, end: number): void {
+  add(kind: TokenKind, start: number, end: number): void {
     const at = this.#count++;
     if (at === this.#kinds.length) this.#grow();
     this.#kinds[at] = kind;

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import protobuf from "protobufjs";
-import { methodName, type Send } from "../../program/method.ts";
+import { type GrpcRequestSender, methodName } from "../../program/method.ts";
 
 export const protoFile = join(import.meta.dirname, "../../../../proto/resource.proto");
 const root = protobuf.loadSync(protoFile);
@@ -46,12 +46,15 @@ const defaultHandlers: MethodHandlers = {
 };
 
 /**
- * Creates a `Send` function that is backed by the fake plug-in.
+ * Creates a `GrpcRequestSender` function that is backed by the fake plug-in.
  *
  * @param onRequest a callback that receives each decoded request
  */
 export const fakeSend =
-  (handlers: MethodHandlers = {}, onRequest?: (method: string, request: Request) => void): Send =>
+  (
+    handlers: MethodHandlers = {},
+    onRequest?: (method: string, request: Request) => void,
+  ): GrpcRequestSender =>
   (path, bytes) => {
     const name = methodName(path);
     const [requestType, responseType] = [

@@ -37,9 +37,9 @@ export interface AclFacts {
   readonly differsBelow?: boolean;
 }
 
-export type AclSubject = readonly [path: string, entry: string];
+export type AclQueryKey = readonly [path: string, entry: string];
 
-const listDistinctPaths = (subjects: readonly AclSubject[]): readonly string[] => [
+const listDistinctPaths = (subjects: readonly AclQueryKey[]): readonly string[] => [
   ...new Set(subjects.map(([path]) => path)),
 ];
 
@@ -55,7 +55,7 @@ done
 c3x_programs getfacl
 if c3x_has getfacl && [ $# -gt 0 ]; then c3x_section lists; getfacl -cpn -- "$@" || exit; fi`;
 
-export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
+export const aclFacts: FactQuery<AclFacts, AclQueryKey, Planned<AclSettings>> = {
   hidesResponse: true,
   subject: ({ path, entry }) => [path, entry],
   buildScript(subjects) {

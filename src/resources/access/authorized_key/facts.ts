@@ -20,7 +20,7 @@ import {
   parseFile,
   parseSshFile,
   type SshFile,
-  type SshLocation,
+  type SshFileLocation,
   splitHomeLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
@@ -41,7 +41,7 @@ export function getKeyFileId(settings: AuthorizedKey): string {
 }
 
 /** An additional file that sshd's `AuthorizedKeysFile` option lists for a user, such as `authorized_keys2`. */
-export interface OtherKeyFile {
+export interface AdditionalKeyFile {
   readonly path: string;
   /** Whether the file's path is the same for all users, so that its keys may also log in as other users. */
   readonly isShared: boolean;
@@ -51,7 +51,7 @@ export interface OtherKeyFile {
 /** The key file that a step writes, together with the other key files that sshd reads for the same user. */
 export interface KeyFiles extends SshFile {
   /** The user's other key files. The list is empty if the step sets `path`. */
-  readonly others: readonly OtherKeyFile[];
+  readonly others: readonly AdditionalKeyFile[];
   /** Whether sshd's configuration shows that it does not read the file that the step writes. */
   readonly isIgnored: boolean;
   /** Whether sshd also reads the step's `path` for logins as root. It is only set in a plan that adds a key. */
@@ -68,7 +68,7 @@ export interface KeyFiles extends SshFile {
   readonly stored?: AuthorizedKey;
 }
 
-export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
+export const keyFileFacts: FactQuery<KeyFiles, string, SshFileLocation> = {
   subject: locateKeyFile,
   hidesResponse: true,
   maxResponseBytes: (subjects) => maxContentsResponseBytes(subjects + 1),
@@ -98,7 +98,7 @@ export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
     }),
 };
 
-const parseOtherKeyFiles = (record: Sections, { account }: SshFile): readonly OtherKeyFile[] =>
+const parseOtherKeyFiles = (record: Sections, { account }: SshFile): readonly AdditionalKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
     const found: ReadResult<SshFile> = record.has(`other ${i}`)

@@ -10,21 +10,24 @@ import {
   withFailureCause,
 } from "../../framework/index.ts";
 import { listRemovedKeys, revokeKeys } from "./edit.ts";
-import { type KeyFiles, locateKeyFile, type OtherKeyFile } from "./facts.ts";
+import { type AdditionalKeyFile, type KeyFiles, locateKeyFile } from "./facts.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
-export const getFileLines = ({ found }: OtherKeyFile): readonly TextLine[] =>
+export const getFileLines = ({ found }: AdditionalKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
 
 /** Returns the additional key files that sshd reads only for this user, leaving out files that users share. */
-export const listPerUserFiles = ({ others }: KeyFiles): readonly OtherKeyFile[] =>
+export const listPerUserFiles = ({ others }: KeyFiles): readonly AdditionalKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
 /** Checks whether a key file contains a line that the step revokes. */
-export const hasRevokedLine = (file: OtherKeyFile, desired: AuthorizedKey, prior?: AuthorizedKey): boolean =>
-  revokeKeys(getFileLines(file), desired, prior).length < getFileLines(file).length;
+export const hasRevokedLine = (
+  file: AdditionalKeyFile,
+  desired: AuthorizedKey,
+  prior?: AuthorizedKey,
+): boolean => revokeKeys(getFileLines(file), desired, prior).length < getFileLines(file).length;
 
-const formatPathSetting = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
+const formatPathSetting = ({ path }: AdditionalKeyFile): string => `path = ${quoted(path)}`;
 
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
 export function checkFileIsUsed(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {

@@ -13,7 +13,7 @@ import {
   getFileText,
   lines,
   type PathFacts,
-  type PathSubject,
+  type PathQueryKey,
   type Planned,
   printPinnedFile,
   type ReadResult,
@@ -48,13 +48,13 @@ export interface CertificateFacts {
   readonly now: number;
 }
 
-export type CertificateSubject = readonly [path: string, keyPath: string, caPath: string];
+export type CertificateQueryKey = readonly [path: string, keyPath: string, caPath: string];
 
-interface KeyQueryResult extends Pick<CertificateFacts, "hasOpenssl" | "now"> {
+interface PrivateKeyQueryResult extends Pick<CertificateFacts, "hasOpenssl" | "now"> {
   readonly key: ReadResult<PathFacts | DanglingLink>;
 }
 
-const listKeySubjects = (subjects: readonly CertificateSubject[]): readonly PathSubject[] =>
+const listKeySubjects = (subjects: readonly CertificateQueryKey[]): readonly PathQueryKey[] =>
   subjects.flatMap(([, key]) => (key === "" ? [] : [[key, true] as const]));
 
 const extractFirstPemBlock = (text: string): string =>
@@ -62,8 +62,8 @@ const extractFirstPemBlock = (text: string): string =>
 
 export const certificateFacts = defineTextQuery<
   CertificateFacts,
-  CertificateSubject,
-  KeyQueryResult,
+  CertificateQueryKey,
+  PrivateKeyQueryResult,
   Planned<CertificateSettings>
 >({
   subject: (settings) => [

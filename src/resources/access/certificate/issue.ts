@@ -21,7 +21,7 @@ import { buildProfile, type CertificateProfile } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { keyAlgorithms } from "./schema.ts";
 
-type Certificate = Desired<CertificateSettings>;
+type DesiredCertificate = Desired<CertificateSettings>;
 
 /** Returns the mode, owner and group of the key file, under the setting names of `conn3x_file`. */
 export const getKeyFileMetadata = (settings: Planned<CertificateSettings>) => ({
@@ -30,11 +30,11 @@ export const getKeyFileMetadata = (settings: Planned<CertificateSettings>) => ({
   group: settings.key_group,
 });
 
-const buildKeyFileRequest = (desired: Certificate, keyPath: string) =>
+const buildKeyFileRequest = (desired: DesiredCertificate, keyPath: string) =>
   putRequest(toWriteOptions({ path: keyPath, follow: true, ...getKeyFileMetadata(desired) }));
 
 /** Returns the script that generates a private key at `keyPath`. */
-export function generateKey(desired: Certificate, keyPath: string): Script {
+export function generateKey(desired: DesiredCertificate, keyPath: string): Script {
   const algorithm = keyAlgorithms[desired.key_algorithm ?? "ecdsa-p256"]!;
   const request = { mode: 0o600, ...buildKeyFileRequest(desired, keyPath), parents: true };
   const hasDefaultOwnership = desired.key_owner === null && desired.key_mode === null;
@@ -58,7 +58,7 @@ const refuseSharedDirectory = script`[ -z "$c3x_shared" ] ||
  * Returns a script that sets the key's owner and mode by writing a new copy of the file, which is safe even in a user's
  * directory.
  */
-export const rewriteKey = (desired: Certificate, keyPath: string): Script =>
+export const rewriteKey = (desired: DesiredCertificate, keyPath: string): Script =>
   produceFile(buildKeyFileRequest(desired, keyPath), script`${printPrivateKey(keyPath)} >"$held"`);
 
 /**
@@ -85,7 +85,7 @@ function renderOpensslConfig({ subject, names, isCa, usages }: CertificateProfil
  * supplies a `csr`, only its public key is used. The subject then comes from a new request, which is signed with a
  * throwaway key.
  */
-function buildKeyPairScript(desired: Certificate): Script {
+function buildKeyPairScript(desired: DesiredCertificate): Script {
   // Validation requires `key_path` unless `csr` is set.
   if (desired.csr === null)
     return script`key=$(${printPrivateKey(desired.key_path!)}) || exit
@@ -99,7 +99,7 @@ key=$(openssl genpkey -algorithm ${keyAlgorithms["ecdsa-p256"]!}) || exit`;
 }
 
 function buildSigningScript(
-  desired: Certificate,
+  desired: DesiredCertificate,
   { validDays }: CertificateProfile,
   authorityPem: string,
 ): Script {
@@ -113,7 +113,7 @@ printf '%s\n' "$key" | ${x509} -force_pubkey public -CA authority -CAkey /dev/st
 }
 
 /** Returns a script that writes a new certificate or signing request to `path`. */
-export function buildIssueScript(desired: Certificate, authorityPem: string): Script {
+export function buildIssueScript(desired: DesiredCertificate, authorityPem: string): Script {
   const profile = buildProfile(desired);
   return produceFile(
     { path: desired.path, follow: false, parents: true },

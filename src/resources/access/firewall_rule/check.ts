@@ -22,12 +22,12 @@ import {
 import { planRuleEdit } from "./edit.ts";
 import type { FirewallFacts } from "./facts.ts";
 import {
+  type FirewallRule,
   findEffectiveRule,
   formatMatch,
   hasRule,
   isCatchAll,
   parseRuleSettings,
-  type Rule,
   ruleFromSettings,
 } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
@@ -116,14 +116,14 @@ export function checkRulePlan({
   ];
 }
 
-function warnIfPortStaysOpen(rule: Rule, facts: FirewallFacts | null): readonly Diagnostic[] {
+function warnIfPortStaysOpen(rule: FirewallRule, facts: FirewallFacts | null): readonly Diagnostic[] {
   if (facts === null || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
   const detail = `${facts.backend} also allows ${formatMatch(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
   return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }
 
 function warnIfIneffective(
-  rule: Rule,
+  rule: FirewallRule,
   { backend, firewall, droppingTable }: FirewallFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {
@@ -155,7 +155,7 @@ function warnAboutLoginPort(
   const { serverPort: currentPort = login.port, clientAddress } = facts?.connection ?? {};
   const plannedPorts = [...(provided?.("conn3x_sshd") ?? [])].map(Number).filter(Number.isInteger);
   const serverPort = plannedPorts.includes(currentPort) ? currentPort : (plannedPorts[0] ?? currentPort);
-  const isRefused = (rules: readonly Rule[]) =>
+  const isRefused = (rules: readonly FirewallRule[]) =>
     (findEffectiveRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
   const plannedMatch = formatMatch(ruleFromSettings(planned));
   const earlier = [...(provided?.(firewallRuleType) ?? [])]

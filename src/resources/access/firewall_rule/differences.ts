@@ -2,8 +2,8 @@
  * @module Describes how the live and the saved ruleset differ for a rule whose `in_sync` is false.
  */
 import { type Difference, excerpt } from "../../framework/index.ts";
-import type { Firewall } from "./firewall.ts";
-import { formatRule, hasRule, type Rule } from "./rule.ts";
+import type { FirewallSnapshot } from "./firewall.ts";
+import { type FirewallRule, formatRule, hasRule } from "./rule.ts";
 
 /**
  * The fallback description of firewall drift, which is used when the host's rulesets are not available for comparison.
@@ -18,7 +18,10 @@ export const genericRulesetDifference: Difference = {
  * The notes about side effects never include the rule's text, because they are shown even if the settings are
  * sensitive.
  */
-export function describeRulesets({ running, stored, table }: Firewall, rule: Rule): readonly Difference[] {
+export function describeRulesets(
+  { running, stored, table }: FirewallSnapshot,
+  rule: FirewallRule,
+): readonly Difference[] {
   const name = `\`${formatRule(rule)}\``;
   const isSaved = hasRule(stored, rule);
   if (hasRule(running, rule) === isSaved) return [];

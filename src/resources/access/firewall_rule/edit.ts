@@ -10,15 +10,15 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import type { Firewall, RuleEdit } from "./firewall.ts";
-import { formatMatch, formatRule, hasRule, type Rule, ruleFromSettings } from "./rule.ts";
+import type { FirewallSnapshot, RuleEdit } from "./firewall.ts";
+import { type FirewallRule, formatMatch, formatRule, hasRule, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /** Returns the distinct live and saved rules that match the same traffic as the step's rule. */
 export function findMatchingRules(
-  { running, stored }: Firewall,
+  { running, stored }: FirewallSnapshot,
   settings: Planned<FirewallRuleSettings>,
-): readonly Rule[] {
+): readonly FirewallRule[] {
   const match = formatMatch(ruleFromSettings(settings));
   return [
     ...new Map(
@@ -30,7 +30,7 @@ export function findMatchingRules(
 }
 
 /** Checks whether a rule is in both the live and the saved ruleset. */
-export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
+export const isInSync = ({ running, stored }: FirewallSnapshot, rule: FirewallRule): boolean =>
   hasRule(running, rule) && hasRule(stored, rule);
 
 /**
@@ -39,7 +39,7 @@ export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
  * @param prior the prior state. The old rule is replaced in a single change, so that the port is not briefly closed.
  */
 export function planRuleEdit(
-  firewall: Firewall,
+  firewall: FirewallSnapshot,
   planned: Planned<FirewallRuleSettings>,
   prior?: Stored<FirewallRuleSettings>,
 ): RuleEdit {
@@ -62,7 +62,7 @@ export function planRuleEdit(
  * Returns the operations that apply and save an edit. An edit that blocks more traffic is applied with automatic
  * rollback.
  */
-export function buildEditOperations(firewall: Firewall, edit: RuleEdit): readonly Operation[] {
+export function buildEditOperations(firewall: FirewallSnapshot, edit: RuleEdit): readonly Operation[] {
   const { add, remove } = edit;
   if (add === undefined && remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);

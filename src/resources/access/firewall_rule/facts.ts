@@ -17,7 +17,7 @@ import {
   type SshConnection,
   script,
 } from "../../framework/index.ts";
-import type { Firewall, FirewallBackend } from "./firewall.ts";
+import type { FirewallBackend, FirewallSnapshot } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
 import { findDroppingTable, listChainsScript, nftables } from "./nftables.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
@@ -30,7 +30,7 @@ const backends: readonly FirewallBackend[] = [firewalld, ufw, nftables];
 
 export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
-  readonly firewall: Firewall;
+  readonly firewall: FirewallSnapshot;
   readonly isChangeUnconfirmed?: boolean;
   /** The current SSH connection, as seen from the host. It is only read when a change is planned. */
   readonly connection?: SshConnection | undefined;
@@ -38,13 +38,13 @@ export interface FirewallFacts {
 }
 
 /** The firewall and zone to read. The backend is null and the zone is empty if the step does not set them. */
-export type FirewallSubject = readonly [backend: string | null, zone: string];
+export type FirewallQueryKey = readonly [backend: string | null, zone: string];
 
-const listCandidateBackends = ([configured]: FirewallSubject): readonly FirewallBackend[] =>
+const listCandidateBackends = ([configured]: FirewallQueryKey): readonly FirewallBackend[] =>
   backends.filter(({ name }) => configured === null || name === configured);
 
 /** The query that reads a host's firewall rules. Its result is `absent` if the host has no firewall. */
-export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<FirewallRuleSettings>> = {
+export const firewallFacts: FactQuery<FirewallFacts, FirewallQueryKey, Planned<FirewallRuleSettings>> = {
   subject(settings) {
     const zone = definiteValue(settings.zone);
     return zone === undefined ? [definiteValue(settings.backend) ?? null, ""] : ["firewalld", zone];
@@ -64,7 +64,7 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<Fi
   },
 };
 
-function selectFirewall(sections: Sections, subject: FirewallSubject): ReadResult<FirewallFacts> {
+function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResult<FirewallFacts> {
   if (sections.has("denied"))
     return {
       state: "unreadable",

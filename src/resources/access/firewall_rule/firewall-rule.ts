@@ -40,14 +40,14 @@ import { nftablesFiles } from "./nftables.ts";
 import {
   formatMatch,
   formatRule,
-  type MatchSettings,
   matchFromSettings,
   parseRuleSettings,
+  type RuleMatchSettings,
   ruleFromSettings,
 } from "./rule.ts";
 import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 
-const formatId = (settings: MatchSettings & { readonly zone?: string | null }): string =>
+const formatId = (settings: RuleMatchSettings & { readonly zone?: string | null }): string =>
   `${formatMatch(matchFromSettings(settings))}${typeof settings.zone === "string" ? ` in ${settings.zone}` : ""}`;
 
 export const firewallRuleKind = defineStep({

@@ -1,7 +1,7 @@
 /** @module Defines the interface that the nftables, ufw and firewalld backends implement. */
 
 import type { Operation, Script, Sections } from "../../framework/index.ts";
-import type { Rule } from "./rule.ts";
+import type { FirewallRule } from "./rule.ts";
 
 export interface FirewallBackend {
   readonly name: "firewalld" | "ufw" | "nftables";
@@ -16,22 +16,22 @@ export interface FirewallBackend {
    * @returns the parsed firewall, undefined if the host does not have this firewall, or an error message if it is
    *   unusable. The caller prefixes the message with "The rule".
    */
-  parse(sections: Sections, zone: string): Firewall | string | undefined;
+  parse(sections: Sections, zone: string): FirewallSnapshot | string | undefined;
 }
 
 /** A snapshot of one host's firewall. */
-export interface Firewall {
+export interface FirewallSnapshot {
   /** Whether the firewall is currently filtering traffic. */
   readonly isActive: boolean;
   /** The saved rules, which are loaded again after a reboot. */
-  readonly stored: readonly Rule[];
-  readonly running: readonly Rule[];
+  readonly stored: readonly FirewallRule[];
+  readonly running: readonly FirewallRule[];
   /**
    * The differences between the live and the saved table. Only nftables sets this, and it leaves `running` empty while
    * the tables differ.
    */
   readonly table?: {
-    readonly live: readonly Rule[];
+    readonly live: readonly FirewallRule[];
     /** The live statements that are not saved, as the host prints them. */
     readonly extra: readonly string[];
     /** Whether saved statements are missing from the live table. */
@@ -42,7 +42,7 @@ export interface Firewall {
    * The rules that are implied by other firewall configuration, such as services, application profiles or a zone's
    * target.
    */
-  readonly implied: readonly Rule[];
+  readonly implied: readonly FirewallRule[];
   /** A warning, in complete sentences, that explains why rules in this firewall may have no effect. */
   readonly caveat?: string | undefined;
   edit(edit: RuleEdit): FirewallChange;
@@ -50,9 +50,9 @@ export interface Firewall {
 
 export interface RuleEdit {
   /** The rule to add to both the saved and the live ruleset. One of the two may already contain it. */
-  readonly add: Rule | undefined;
+  readonly add: FirewallRule | undefined;
   /** The rules to remove. Each of them is currently saved or live. */
-  readonly remove: readonly Rule[];
+  readonly remove: readonly FirewallRule[];
 }
 
 export interface FirewallChange {

@@ -7,12 +7,12 @@ import { lines, type Script, script, suggestOrListChoices } from "../../framewor
 import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
 import {
   actionByVerdict,
+  type FirewallRule,
   getPrecedence,
   hasRule,
   isCatchAll,
   isIPv6,
   normaliseNetwork,
-  type Rule,
   ruleFromSettings,
   verdictByAction,
 } from "./rule.ts";
@@ -21,7 +21,7 @@ import {
  * A rule in a firewalld zone. `option` is the firewall-cmd argument for the rule, without its `--add-` or `--remove-`
  * prefix.
  */
-interface ZoneRule extends Rule {
+interface ZoneRule extends FirewallRule {
   readonly option: string;
 }
 
@@ -104,7 +104,7 @@ function parseZoneRules(listing: readonly string[]): readonly ZoneRule[] {
  * ranges and evaluates them after all deny rules. Negative priorities are evaluated before the zone's services, and the
  * catch-all rule after them.
  */
-const toRichRuleOption = (rule: Rule): string =>
+const toRichRuleOption = (rule: FirewallRule): string =>
   [
     `rich-rule=rule priority="${isCatchAll(rule) ? 32767 : -getPrecedence(rule)}"`,
     ...(rule.source === undefined

@@ -6,11 +6,11 @@ import { type Operation, putContent, type Script, script } from "../../framework
 import type { FirewallBackend } from "./firewall.ts";
 import {
   actionByVerdict,
+  type FirewallRule,
   hasRule,
   isCatchAll,
   isIPv6,
   normaliseNetwork,
-  type Rule,
   sortByPrecedence,
   verdictByAction,
 } from "./rule.ts";
@@ -128,7 +128,7 @@ const normaliseStatement = (line: string): string =>
     .replace('iif "lo"', "iif lo")
     .replace(/\{ (?:icmp|1), (?:ipv6-icmp|icmpv6|58) \}/, "{ 1, 58 }");
 
-function parseRule(line: string): readonly Rule[] {
+function parseRule(line: string): readonly FirewallRule[] {
   const [, source, protocol, port, verdict] =
     /^\t\t(?:ip6? saddr (\S+) )?(?:(tcp|udp) dport ([\d-]+) )?(accept|drop|reject)(?: with .*)?$/.exec(
       line,
@@ -138,7 +138,7 @@ function parseRule(line: string): readonly Rule[] {
     : [{ action: actionByVerdict[verdict]!, port, protocol, source: source && normaliseNetwork(source) }];
 }
 
-const formatStatement = (rule: Rule): string =>
+const formatStatement = (rule: FirewallRule): string =>
   [
     ...(rule.source === undefined ? [] : [isIPv6(rule) ? "ip6" : "ip", "saddr", rule.source]),
     ...(rule.port === undefined ? [] : [rule.protocol, "dport", rule.port]),
@@ -155,7 +155,7 @@ const essentialStatements = [
   "udp sport 547 udp dport 546 accept",
 ];
 
-function renderTable(rules: readonly Rule[]): readonly string[] {
+function renderTable(rules: readonly FirewallRule[]): readonly string[] {
   const chain = [
     "type filter hook input priority 0; policy accept;",
     "ct state established,related accept",

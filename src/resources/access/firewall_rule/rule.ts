@@ -5,10 +5,10 @@
 
 import { definiteValue, formatIpAddress, type MaybeUnknown, parseIpAddress } from "../../framework/index.ts";
 
-export type Action = "allow" | "deny" | "reject";
+export type FirewallRuleAction = "allow" | "deny" | "reject";
 
-export interface Rule {
-  readonly action: Action;
+export interface FirewallRule {
+  readonly action: FirewallRuleAction;
   /**
    * The destination port or port range, such as `22` or `8000-8100`. If undefined, the rule matches all ports and
    * protocols.
@@ -20,17 +20,17 @@ export interface Rule {
   readonly source: string | undefined;
 }
 
-type Optional<T extends string> = MaybeUnknown<T> | null | undefined;
+type OptionalStringSetting<T extends string> = MaybeUnknown<T> | null | undefined;
 
 /** The settings that determine which connections a rule matches. Unknown values are treated as unset. */
-export interface MatchSettings {
-  readonly port?: Optional<string>;
-  readonly protocol?: Optional<string>;
-  readonly source?: Optional<string>;
+export interface RuleMatchSettings {
+  readonly port?: OptionalStringSetting<string>;
+  readonly protocol?: OptionalStringSetting<string>;
+  readonly source?: OptionalStringSetting<string>;
 }
 
 /** Returns the port, protocol and source that a step's settings match. */
-export function matchFromSettings(settings: MatchSettings): Omit<Rule, "action"> {
+export function matchFromSettings(settings: RuleMatchSettings): Omit<FirewallRule, "action"> {
   const source = definiteValue(settings.source);
   return {
     port: definiteValue(settings.port),
@@ -40,7 +40,9 @@ export function matchFromSettings(settings: MatchSettings): Omit<Rule, "action">
 }
 
 /** Returns the rule that the settings describe. */
-export const ruleFromSettings = (settings: MatchSettings & { readonly action?: Optional<Action> }): Rule => ({
+export const ruleFromSettings = (
+  settings: RuleMatchSettings & { readonly action?: OptionalStringSetting<FirewallRuleAction> },
+): FirewallRule => ({
   action: definiteValue(settings.action) ?? "allow",
   ...matchFromSettings(settings),
 });
@@ -48,16 +50,16 @@ export const ruleFromSettings = (settings: MatchSettings & { readonly action?: O
 /**
  * Formats the traffic that a rule matches, such as `22/tcp from 10.0.0.0/8` or `all`. The result identifies the rule.
  */
-export const formatMatch = ({ port, protocol, source }: Omit<Rule, "action">): string =>
+export const formatMatch = ({ port, protocol, source }: Omit<FirewallRule, "action">): string =>
   `${port === undefined ? "all" : `${port}/${protocol}`}${source === undefined ? "" : ` from ${source}`}`;
 
-export const formatRule = (rule: Rule): string => `${rule.action} ${formatMatch(rule)}`;
+export const formatRule = (rule: FirewallRule): string => `${rule.action} ${formatMatch(rule)}`;
 
 /**
  * Parses a formatted rule, with or without its action, into settings. Unrecognised text is returned as `port`, where it
  * fails validation.
  */
-export function parseRuleSettings(text: string): Partial<Rule> {
+export function parseRuleSettings(text: string): Partial<FirewallRule> {
   const groups =
     /^(?:(?<action>allow|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
       text,
@@ -65,11 +67,12 @@ export function parseRuleSettings(text: string): Partial<Rule> {
   return groups === undefined ? { port: text } : { ...groups };
 }
 
-export const isCatchAll = ({ port, source }: Rule): boolean => port === undefined && source === undefined;
+export const isCatchAll = ({ port, source }: FirewallRule): boolean =>
+  port === undefined && source === undefined;
 
-export const isIPv6 = ({ source }: Rule): boolean => source?.includes(":") === true;
+export const isIPv6 = ({ source }: FirewallRule): boolean => source?.includes(":") === true;
 
-export const hasRule = (rules: readonly Rule[], rule: Rule): boolean =>
+export const hasRule = (rules: readonly FirewallRule[], rule: FirewallRule): boolean =>
   rules.some((one) => formatRule(one) === formatRule(rule));
 
 export function parseNetwork(text: string) {
@@ -96,12 +99,12 @@ export function normaliseNetwork(text: string): string {
  * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
  * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing).
  */
-export function getPrecedence({ action, port, source }: Rule): number {
+export function getPrecedence({ action, port, source }: FirewallRule): number {
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
   return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + (action === "allow" ? 0 : 1);
 }
 
-export const sortByPrecedence = (rules: readonly Rule[]): readonly Rule[] =>
+export const sortByPrecedence = (rules: readonly FirewallRule[]): readonly FirewallRule[] =>
   rules.toSorted((a, b) => getPrecedence(b) - getPrecedence(a) || (formatRule(a) < formatRule(b) ? -1 : 1));
 
 function isInNetwork(source: string, client: string): boolean {
@@ -119,10 +122,10 @@ function isInNetwork(source: string, client: string): boolean {
  * @param client the client's IP address. If it is undefined, rules with a source do not match.
  */
 export function findEffectiveRule(
-  rules: readonly Rule[],
+  rules: readonly FirewallRule[],
   port: number,
   client: string | undefined,
-): Rule | undefined {
+): FirewallRule | undefined {
   return sortByPrecedence(rules).find((rule) => {
     const [first = 0, last = first] = rule.port?.split("-").map(Number) ?? [];
     const matchesPort = rule.port === undefined || (rule.protocol === "tcp" && first <= port && port <= last);
@@ -133,13 +136,13 @@ export function findEffectiveRule(
 }
 
 /** The rule action for each netfilter verdict, keyed by the verdict's lowercase name. */
-export const actionByVerdict: Readonly<Record<string, Action>> = {
+export const actionByVerdict: Readonly<Record<string, FirewallRuleAction>> = {
   accept: "allow",
   drop: "deny",
   reject: "reject",
 };
 
-export const verdictByAction: Readonly<Record<Action, string>> = {
+export const verdictByAction: Readonly<Record<FirewallRuleAction, string>> = {
   allow: "accept",
   deny: "drop",
   reject: "reject",

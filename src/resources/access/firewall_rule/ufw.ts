@@ -6,15 +6,15 @@
 import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
 import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
 import {
-  type Action,
   actionByVerdict,
+  type FirewallRule,
+  type FirewallRuleAction,
   formatMatch,
   getPrecedence,
   hasRule,
   isCatchAll,
   isIPv6,
   normaliseNetwork,
-  type Rule,
   ruleFromSettings,
 } from "./rule.ts";
 import ufwQuery from "./ufw.sh";
@@ -22,16 +22,16 @@ import ufwQuery from "./ufw.sh";
 /** One numbered line of `ufw status numbered`. */
 interface UfwEntry {
   /** The firewall rules for incoming connections that this ufw entry represents. */
-  readonly rules: readonly Rule[];
+  readonly rules: readonly FirewallRule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
   readonly isPlain: boolean;
 }
 
 /** The ufw rules for either IPv4 or IPv6. ufw numbers the IPv6 entries after the IPv4 entries. */
-interface AddressFamily {
+interface AddressFamilyRules {
   readonly anywhere: "0.0.0.0/0" | "::/0";
   readonly entries: readonly UfwEntry[];
-  readonly running: readonly Rule[];
+  readonly running: readonly FirewallRule[];
 }
 
 export const ufw: FirewallBackend = {
@@ -46,7 +46,7 @@ export const ufw: FirewallBackend = {
         ?.slice(name.length + 1)
         .replace(/\W/g, "")
         .toLowerCase();
-    const family = (section: string, anywhere: AddressFamily["anywhere"]): AddressFamily => ({
+    const family = (section: string, anywhere: AddressFamilyRules["anywhere"]): AddressFamilyRules => ({
       anywhere,
       entries: parseEntries(sections.lines(section)),
       running: sections.lines(`${section}-running`).flatMap(parseIptablesRule),
@@ -81,10 +81,13 @@ export const ufw: FirewallBackend = {
   },
 };
 
-const listPlainRules = ({ entries }: AddressFamily): readonly Rule[] =>
+const listPlainRules = ({ entries }: AddressFamilyRules): readonly FirewallRule[] =>
   entries.flatMap(({ rules, isPlain }) => (isPlain ? rules : []));
 
-const selectFamilies = (families: readonly AddressFamily[], rule: Rule): readonly AddressFamily[] =>
+const selectFamilies = (
+  families: readonly AddressFamilyRules[],
+  rule: FirewallRule,
+): readonly AddressFamilyRules[] =>
   families.filter(({ anywhere }) => rule.source === undefined || isIPv6(rule) === (anywhere === "::/0"));
 
 /**
@@ -98,7 +101,7 @@ function parseEntries(file: readonly string[]): readonly UfwEntry[] {
       .replace(/ comment=.*/, "")
       .split(" ")
       .slice(3);
-    const action = verb.split("_")[0]!.replace("limit", "allow") as Action;
+    const action = verb.split("_")[0]!.replace("limit", "allow") as FirewallRuleAction;
     const isIncoming = rest.at(-1)?.startsWith("in") === true && !verb.startsWith("route:");
     const rules = (isIncoming ? ports.split(",") : []).map((port) => ({
       action,
@@ -120,7 +123,7 @@ function parseEntries(file: readonly string[]): readonly UfwEntry[] {
   return [...entries.values()];
 }
 
-function parseIptablesRule(line: string): readonly Rule[] {
+function parseIptablesRule(line: string): readonly FirewallRule[] {
   const [, source, protocol, port, target] =
     /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) )?-j (ACCEPT|DROP|REJECT)\b/.exec(
       line,
@@ -137,7 +140,10 @@ function parseIptablesRule(line: string): readonly Rule[] {
       ];
 }
 
-const toUfwArguments = ({ action, port, protocol, source }: Rule, anywhere = "any"): readonly string[] => [
+const toUfwArguments = (
+  { action, port, protocol, source }: FirewallRule,
+  anywhere = "any",
+): readonly string[] => [
   action,
   "from",
   source ?? anywhere,
@@ -148,7 +154,7 @@ const toUfwArguments = ({ action, port, protocol, source }: Rule, anywhere = "an
  * Returns the commands that add a rule. ufw uses the first matching rule, so the new rule is inserted before any less
  * specific rule.
  */
-function addRule(rule: Rule, families: readonly AddressFamily[]): readonly Script[] {
+function addRule(rule: FirewallRule, families: readonly AddressFamilyRules[]): readonly Script[] {
   if (isCatchAll(rule)) return [script`ufw default ${rule.action} incoming`];
   const insertions = selectFamilies(families, rule).map((family) => {
     const index = family.entries.findIndex(({ rules }) =>
@@ -167,12 +173,12 @@ function addRule(rule: Rule, families: readonly AddressFamily[]): readonly Scrip
     .map(({ anywhere, insert }) => script`ufw ${[...insert, ...toUfwArguments(rule, anywhere)]}`);
 }
 
-const removeRule = (rule: Rule): Script =>
+const removeRule = (rule: FirewallRule): Script =>
   isCatchAll(rule) ? script`ufw default allow incoming` : script`ufw delete ${toUfwArguments(rule)}`;
 
 function buildChange(
   { add, remove }: RuleEdit,
-  families: readonly AddressFamily[],
+  families: readonly AddressFamilyRules[],
   { isActive, isStale }: Record<"isActive" | "isStale", boolean>,
 ): FirewallChange {
   const apply = lines([

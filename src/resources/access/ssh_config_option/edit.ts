@@ -6,7 +6,7 @@ import type { TextLine } from "../../framework/index.ts";
 import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
 import { insertLines } from "../shared/openssh/ssh-file.ts";
 
-interface Block {
+interface SshConfigHostBlock {
   /**
    * The patterns of the block's `Host` line. It is empty for the lines before the first block, and undefined for a
    * `Match` block.
@@ -15,8 +15,8 @@ interface Block {
   readonly lines: TextLine[];
 }
 
-function splitBlocks(lines: readonly TextLine[]): readonly Block[] {
-  const blocks: Block[] = [{ host: "", lines: [] }];
+function splitBlocks(lines: readonly TextLine[]): readonly SshConfigHostBlock[] {
+  const blocks: SshConfigHostBlock[] = [{ host: "", lines: [] }];
   for (const line of lines) {
     const option = parseOption(line.text);
     if (startsBlock(option)) {
@@ -31,7 +31,8 @@ function splitBlocks(lines: readonly TextLine[]): readonly Block[] {
 const setsOption = ({ text }: TextLine, name: string): boolean =>
   parseOption(text)?.keyword === name.toLowerCase();
 
-const flattenBlocks = (blocks: readonly Block[]): readonly TextLine[] => blocks.flatMap(({ lines }) => lines);
+const flattenBlocks = (blocks: readonly SshConfigHostBlock[]): readonly TextLine[] =>
+  blocks.flatMap(({ lines }) => lines);
 
 /** Returns the values of an option in all blocks whose `Host` patterns are exactly `host`. */
 export const findOptionValues = (lines: readonly TextLine[], host: string, name: string): readonly string[] =>
@@ -95,7 +96,11 @@ function editBlock(lines: readonly TextLine[], name: string, values: readonly st
  * Returns the line index for a new `Host` block. It is placed before the first wildcard or `Match` block, and before
  * that block's comment.
  */
-function findNewBlockIndex(lines: readonly TextLine[], blocks: readonly Block[], host: string): number {
+function findNewBlockIndex(
+  lines: readonly TextLine[],
+  blocks: readonly SshConfigHostBlock[],
+  host: string,
+): number {
   const general = blocks.find((block) => block.host === undefined || /[*?]/.test(block.host));
   if (host === "*" || general === undefined) return lines.length;
   let index = lines.indexOf(general.lines[0]!);

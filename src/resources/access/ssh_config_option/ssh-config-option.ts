@@ -45,24 +45,27 @@ import {
 import { findOptionValues, isOverridden, setOption } from "./edit.ts";
 import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
-export interface OptionFacts extends SshFile {
+export interface SshConfigOptionFacts extends SshFile {
   /** The error with which the host's `ssh` rejected the desired option, if any. */
   readonly configError?: string | undefined;
 }
 
 const locate = createLocator("config", systemFile);
-const query: FactQuery<OptionFacts, string, ConfigOption> = sshFileFacts(locate);
+const query: FactQuery<SshConfigOptionFacts, string, PlannedSshConfigOption> = sshFileFacts(locate);
 
-type ConfigOption = Planned<SshConfigOptionSettings>;
+type PlannedSshConfigOption = Planned<SshConfigOptionSettings>;
 
-const listDeclaredValues = ({ state, value }: ConfigOption): readonly string[] =>
+const listDeclaredValues = ({ state, value }: PlannedSshConfigOption): readonly string[] =>
   state === "absent" ? [] : splitOptionValues(definiteValue(value) ?? "");
-const listActualValues = (lines: readonly TextLine[], { host, name }: ConfigOption) =>
+const listActualValues = (lines: readonly TextLine[], { host, name }: PlannedSshConfigOption) =>
   findOptionValues(lines, host, name);
-const editLines = (lines: readonly TextLine[], option: ConfigOption, values = listDeclaredValues(option)) =>
-  setOption(lines, option.host, option.name, values);
+const editLines = (
+  lines: readonly TextLine[],
+  option: PlannedSshConfigOption,
+  values = listDeclaredValues(option),
+) => setOption(lines, option.host, option.name, values);
 
-const formatId = (option: ConfigOption): string =>
+const formatId = (option: PlannedSshConfigOption): string =>
   `${locate(option)}:${option.host}:${option.name.toLowerCase()}`;
 
 export const sshConfigOptionKind = defineStep({
@@ -157,7 +160,7 @@ export const sshConfigOptionKind = defineStep({
   display: { title: ({ settings }) => `${settings.name} for ${settings.host} in ${locate(settings)}` },
 });
 
-const reportRejectedOption = ({ configError }: OptionFacts): readonly Diagnostic[] =>
+const reportRejectedOption = ({ configError }: SshConfigOptionFacts): readonly Diagnostic[] =>
   configError === undefined
     ? []
     : [
@@ -172,7 +175,7 @@ const reportRejectedOption = ({ configError }: OptionFacts): readonly Diagnostic
 function checkPlan({
   planned,
   facts,
-}: CheckRequest<SshConfigOptionSettings, OptionFacts>): readonly Diagnostic[] {
+}: CheckRequest<SshConfigOptionSettings, SshConfigOptionFacts>): readonly Diagnostic[] {
   if (listDeclaredValues(planned).length === 0) return [];
   const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh uses the first value that it finds. Move that line to a "Host *" block at the end of the file.`;
   return [

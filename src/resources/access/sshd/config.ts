@@ -4,21 +4,24 @@
  */
 
 import { groupBy, type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
-import { type Option, parseOption, splitOptionValues } from "../shared/openssh/config-line.ts";
+import { type OpensshOption, parseOption, splitOptionValues } from "../shared/openssh/config-line.ts";
 import type { SshdSettings } from "./schema.ts";
 
 export const mainFile = "/etc/ssh/sshd_config";
 const dropInPattern = "/etc/ssh/sshd_config.d/*.conf";
 
 /** The settings that determine the path and content of a step's drop-in file. */
-export type DropIn = Pick<Planned<SshdSettings>, "name" | "settings" | "match">;
+export type SshdDropInSettings = Pick<Planned<SshdSettings>, "name" | "settings" | "match">;
 
-export const getDropInPath = ({ name }: DropIn): string => dropInPattern.replace("*", `00-${name}`);
+export const getDropInPath = ({ name }: SshdDropInSettings): string =>
+  dropInPattern.replace("*", `00-${name}`);
 
 /** The lines of each sshd configuration file, keyed by the file's path. */
 export type ConfigFiles = ReadonlyMap<string, readonly string[]>;
 
-const listSettings = ({ settings }: DropIn): readonly (readonly [name: string, text: string])[] =>
+const listSettings = ({
+  settings,
+}: SshdDropInSettings): readonly (readonly [name: string, text: string])[] =>
   settings === null || settings instanceof Unknown
     ? []
     : Object.entries(settings).map(([name, text]) => [name, String(text)]);
@@ -27,7 +30,7 @@ const listSettings = ({ settings }: DropIn): readonly (readonly [name: string, t
  * Renders the lines of a step's drop-in file. Returns undefined if there are no settings, in which case the file must
  * not exist.
  */
-export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
+export function renderConfig(dropIn: SshdDropInSettings): readonly string[] | undefined {
   const options = listSettings(dropIn).flatMap(([name, text]) =>
     splitOptionValues(text).map((value) => `${name} ${value}`),
   );
@@ -37,24 +40,24 @@ export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
     : options;
 }
 
-export interface LocatedOption extends Option {
+export interface SshdOptionWithLocation extends OpensshOption {
   readonly file: string;
   /** The line number of the option, starting at 1. */
   readonly line: number;
 }
 
-const parseFileOptions = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
+const parseFileOptions = (files: ConfigFiles, file: string): readonly SshdOptionWithLocation[] =>
   (files.get(file) ?? []).flatMap((text, i) => {
     const option = parseOption(text);
     return option ? [{ ...option, file, line: i + 1 }] : [];
   });
 
-function takeUntilMatchBlock(options: readonly LocatedOption[]): readonly LocatedOption[] {
+function takeUntilMatchBlock(options: readonly SshdOptionWithLocation[]): readonly SshdOptionWithLocation[] {
   const match = options.findIndex(({ keyword }) => keyword === "match");
   return match < 0 ? options : options.slice(0, match);
 }
 
-const includesDropIns = ({ keyword, value }: Option): boolean =>
+const includesDropIns = ({ keyword, value }: OpensshOption): boolean =>
   keyword === "include" && /(^|[\s"]|\/etc\/ssh\/)sshd_config\.d\/\*/.test(value);
 
 /**
@@ -67,7 +70,9 @@ export const lacksInclude = (files: ConfigFiles): boolean =>
 export const includeLine = `Include ${dropInPattern}`;
 
 /** Returns the options that apply to all connections, grouped by keyword, in the order in which sshd reads them. */
-export function collectGlobalOptions(files: ConfigFiles): ReadonlyMap<string, readonly LocatedOption[]> {
+export function collectGlobalOptions(
+  files: ConfigFiles,
+): ReadonlyMap<string, readonly SshdOptionWithLocation[]> {
   const included = [...files.keys()]
     .filter((file) => file !== mainFile)
     .sort()
@@ -79,7 +84,7 @@ export function collectGlobalOptions(files: ConfigFiles): ReadonlyMap<string, re
 }
 
 /** Returns the configuration files as they will be after the drop-in has been applied. */
-export function withDropIn(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
+export function withDropIn(files: ConfigFiles, dropIn: SshdDropInSettings): ConfigFiles {
   const after = new Map(files);
   const lines = renderConfig(dropIn);
   after.delete(getDropInPath(dropIn));
@@ -96,7 +101,7 @@ const repeatableKeywords =
  * Returns the options in other files that override an option in `file`, because sshd reads them first and their value
  * differs.
  */
-export const findOverridingOptions = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
+export const findOverridingOptions = (files: ConfigFiles, file: string): readonly SshdOptionWithLocation[] =>
   [...collectGlobalOptions(files)].flatMap(([keyword, options]) => {
     const optionInFile = options.find((option) => option.file === file);
     return optionInFile === undefined ||
@@ -109,7 +114,7 @@ export const findOverridingOptions = (files: ConfigFiles, file: string): readonl
 export function getListeningPorts(files: ConfigFiles): readonly number[] {
   const options = collectGlobalOptions(files);
   const ports = options.get("port")?.map(({ value }) => Number.parseInt(value, 10)) ?? [22];
-  const getAddressPorts = ({ value }: Option): readonly number[] => {
+  const getAddressPorts = ({ value }: OpensshOption): readonly number[] => {
     const port = /^(?:\[.*\]|[^:]*):(\d+)(\s|$)/.exec(value)?.[1];
     return port === undefined ? ports : [Number(port)];
   };
@@ -120,7 +125,7 @@ export function getListeningPorts(files: ConfigFiles): readonly number[] {
  * Returns the values of `settings` and `match` that are in effect on the host. If a value is equivalent to the
  * configured one, the configured spelling is returned to avoid a spurious diff.
  */
-export function readConfig(files: ConfigFiles, dropIn: DropIn): PartialValues<SshdSettings> {
+export function readConfig(files: ConfigFiles, dropIn: SshdDropInSettings): PartialValues<SshdSettings> {
   const file = getDropInPath(dropIn);
   if (lacksInclude(files)) return { settings: {} };
   const options = parseFileOptions(files, file);

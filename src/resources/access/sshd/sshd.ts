@@ -24,7 +24,6 @@ import {
 import {
   type ConfigFiles,
   collectGlobalOptions,
-  type DropIn,
   findOverridingOptions,
   getDropInPath,
   getListeningPorts,
@@ -33,6 +32,7 @@ import {
   mainFile,
   readConfig,
   renderConfig,
+  type SshdDropInSettings,
   withDropIn,
 } from "./config.ts";
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
@@ -100,7 +100,7 @@ export const sshdKind = defineStep({
 });
 
 /** Returns the operation that writes the step's file, or that deletes it if there are no settings. */
-function applyDropIn(desired: DropIn, facts: SshdFacts): readonly Operation[] {
+function applyDropIn(desired: SshdDropInSettings, facts: SshdFacts): readonly Operation[] {
   const file = getDropInPath(desired);
   const { files } = facts;
   const after = withDropIn(files, desired);

@@ -8,7 +8,7 @@
  * The shell access that a sudoers file grants. `none` means that no rule applies, so other files decide. `denied`
  * overrides the rules of earlier files.
  */
-export type Grant = "none" | "denied" | "with password" | "without password";
+export type SudoShellAccess = "none" | "denied" | "with password" | "without password";
 
 /**
  * Returns the access that the last matching rule of a sudoers file grants to `/bin/sh`.
@@ -16,7 +16,7 @@ export type Grant = "none" | "denied" | "with password" | "without password";
  * @param names the login user's name, and the names of its groups prefixed with `%`
  * @param becomeUser the user that the shell runs as
  */
-export function findGrant(text: string, names: readonly string[], becomeUser = "root"): Grant {
+export function findGrant(text: string, names: readonly string[], becomeUser = "root"): SudoShellAccess {
   const lines = text
     .replaceAll("\\\n", " ")
     .split("\n")
@@ -27,7 +27,7 @@ export function findGrant(text: string, names: readonly string[], becomeUser = "
         .trim(),
     );
   const shells = ["ALL", "/bin/sh", "/usr/bin/sh"];
-  let grant: Grant = "none";
+  let grant: SudoShellAccess = "none";
   let hasNoExec = false;
   for (const line of lines) {
     const [, alias, members = ""] = /^Cmn?d_Alias\s+(\w+)\s*=\s*(.*)$/.exec(line) ?? [];
@@ -61,8 +61,8 @@ function findCommandGrant(
   commands: string,
   shells: readonly string[],
   becomeUser: string,
-): Grant | undefined {
-  let grant: Grant | undefined;
+): SudoShellAccess | undefined {
+  let grant: SudoShellAccess | undefined;
   let runAs = "root";
   const tags: string[] = [];
   const specification = /\s*(?:\(([^)]*)\))?\s*((?:[A-Z_]+\s*:\s*)*)((?:\\.|[^\\,])+)/g;

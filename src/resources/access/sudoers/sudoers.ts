@@ -34,7 +34,7 @@ import {
   nameImport,
   type Operation,
   type PartialValues,
-  type PathSubject,
+  type PathQueryKey,
   type PlanContext,
   type Planned,
   type Problems,
@@ -85,7 +85,7 @@ const fileHooks = renderedFileHooks({
   }),
 });
 
-const query: FactQuery<SudoersFacts, PathSubject, Planned<SudoersSettings>> = fileHooks.read.query;
+const query: FactQuery<SudoersFacts, PathQueryKey, Planned<SudoersSettings>> = fileHooks.read.query;
 
 const followUp: FollowUpHooks<SudoersSettings, SudoersFacts> = {
   buildProbe({ settings, purpose }) {

@@ -15,7 +15,7 @@ import {
 import type { UserFields } from "../shared/accounts/tools.ts";
 import type { UserSettings } from "./schema.ts";
 
-interface Account {
+interface ExistingUserAccount {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
 }
@@ -24,7 +24,10 @@ const ifDifferent = <T>(desired: T | undefined, found: T | undefined): T | undef
   desired === found ? undefined : desired;
 
 /** Returns the passwd fields that must change. Fields that are already up to date are undefined. */
-export function diffUserFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
+export function diffUserFields(
+  planned: Planned<UserSettings>,
+  { database, user }: ExistingUserAccount,
+): UserFields {
   const home = definiteValue(planned.home);
   // A new user joins an existing group with the same name, because useradd would fail when it tries to create that
   // group.
@@ -48,7 +51,7 @@ export const hasAnyField = (fields: UserFields): boolean =>
  */
 export function diffUserGroups(
   planned: Planned<UserSettings>,
-  { database }: Account,
+  { database }: ExistingUserAccount,
   prior?: Stored<UserSettings>,
 ) {
   const [desiredGroups, append] = [definiteValue(planned.groups), definiteValue(planned.append)];
@@ -65,7 +68,7 @@ export function diffUserGroups(
 /**
  * Checks whether the planned change fails if the user has running processes. See CAVEATS in usermod(8) and userdel(8).
  */
-export function isBlockedByProcesses(planned: Planned<UserSettings>, account: Account): boolean {
+export function isBlockedByProcesses(planned: Planned<UserSettings>, account: ExistingUserAccount): boolean {
   const { uid, home } = diffUserFields(planned, account);
   return isDesiredAbsent(planned) || uid !== undefined || home !== undefined;
 }

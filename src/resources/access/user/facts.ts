@@ -56,7 +56,7 @@ export interface UserFacts {
   readonly sshdLacksPam?: boolean;
 }
 
-export type UserSubject = {
+export type UserQueryKey = {
   readonly name: string;
   readonly groups: readonly string[];
   readonly shell: string | null;
@@ -69,12 +69,12 @@ function getShadowDetail({
   password_intact,
   locked,
   expires,
-}: Planned<UserSettings>): UserSubject["shadow"] {
+}: Planned<UserSettings>): UserQueryKey["shadow"] {
   if (password_hash !== null || password_intact !== null) return "hash";
   return locked !== null || expires !== null ? "status" : "nothing";
 }
 
-export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>> = {
+export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>> = {
   hidesResponse: true,
   subject: (settings) => ({
     name: settings.name,
@@ -83,7 +83,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
     shadow: getShadowDetail(settings),
   }),
   buildScript(subjects) {
-    const names = (some: readonly UserSubject[]) => some.map(({ name }) => name);
+    const names = (some: readonly UserQueryKey[]) => some.map(({ name }) => name);
     const withStatus = names(subjects.filter(({ shadow }) => shadow !== "nothing"));
     const withHash = names(subjects.filter(({ shadow }) => shadow === "hash"));
     const shells = [...new Set(subjects.flatMap(({ shell }) => shell ?? []))];

@@ -8,7 +8,7 @@
  */
 
 import { type Desired, knownEntries, knownStrings } from "../../framework/index.ts";
-import type { Container } from "./facts.ts";
+import type { InspectedContainer } from "./facts.ts";
 import type { ContainerSettings } from "./schema.ts";
 
 const recordLabelKey = "conn3x.created-from";
@@ -29,16 +29,16 @@ const recordedSettings = [
  * The settings that a container was created with, each as a list. A map is represented by its keys, and `user` by at
  * most one element.
  */
-export type CreationRecord = Readonly<Record<(typeof recordedSettings)[number], readonly string[]>>;
+export type ContainerSettingsLabel = Readonly<Record<(typeof recordedSettings)[number], readonly string[]>>;
 
 /**
  * Distinguishes `user = ""` from an unset `user`. The two are recorded differently in the container's label, and
  * changing the label would needlessly restart a quadlet container.
  */
-export type UserSetFlag = { readonly isUserSet: boolean };
+export type ExplicitUserSettingFlag = { readonly isUserSet: boolean };
 
 /** The settings of a container that is being created. */
-export type ContainerSpec = Desired<ContainerSettings> & UserSetFlag;
+export type ContainerSpec = Desired<ContainerSettings> & ExplicitUserSettingFlag;
 
 /**
  * Formats the `--label` argument that records the settings a container was created with. The value is encoded, because
@@ -61,14 +61,14 @@ export function formatRecordLabel(
  * Reads the settings that a container was created with from its label. Returns undefined if the container was not
  * created by Conn3x.
  */
-export function parseCreationRecord({ Config }: Container): CreationRecord | undefined {
+export function parseCreationRecord({ Config }: InspectedContainer): ContainerSettingsLabel | undefined {
   try {
     const record = JSON.parse(
       Buffer.from(Config.Labels?.[recordLabelKey] ?? "", "base64url").toString("utf8"),
     );
     return Object.fromEntries(
       recordedSettings.map((name) => [name, knownStrings(record[name])]),
-    ) as CreationRecord;
+    ) as ContainerSettingsLabel;
   } catch {
     return undefined;
   }

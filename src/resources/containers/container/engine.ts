@@ -71,9 +71,9 @@ export const engineObjectImport = {
 /**
  * Identifies a container, network or volume to inspect. If `engine` is empty, Podman or Docker is detected on the host.
  */
-export type EngineSubject = { readonly name: string; readonly engine: string };
+export type InspectQueryKey = { readonly name: string; readonly engine: string };
 
-export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
+export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): InspectQueryKey => ({
   name,
   engine: definiteValue(engine) ?? "",
 });
@@ -104,7 +104,7 @@ export const engineOperation = (purpose: string, text: Script, advice?: string):
 });
 
 /** The parsed JSON output of a container engine's `inspect` commands. */
-export interface Inspection {
+export interface InspectOutput {
   readonly engine: string;
   /**
    * The inspected containers, networks or volumes, keyed by name. `inspect` also matches ID prefixes, so looking
@@ -142,7 +142,7 @@ const stderrSeparator = "\x1e";
  * @param inspect returns a script that calls `c3x_inspect TYPE NAME…` at least once; each call stores the engine's
  *   output in `$c3x_inspected`
  */
-export function defineInspectQuery<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
+export function defineInspectQuery<S extends InspectQueryKey>(inspect: (subjects: readonly S[]) => Script) {
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
   return {
     buildScript: (subjects: readonly S[]): Script =>
@@ -155,7 +155,7 @@ export function defineInspectQuery<S extends EngineSubject>(inspect: (subjects: 
      *
      * @throws ResponseError if an engine failed or printed invalid JSON
      */
-    parse(stdout: Buffer, subjects: readonly S[]): readonly Inspection[] {
+    parse(stdout: Buffer, subjects: readonly S[]): readonly InspectOutput[] {
       const groups = byEngine(subjects);
       const records = parseRecords(stdout, groups.length);
       const found = new Map(

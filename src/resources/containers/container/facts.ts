@@ -16,8 +16,8 @@ import {
 } from "../../framework/index.ts";
 import {
   defineInspectQuery,
-  type EngineSubject,
-  type Inspection,
+  type InspectOutput,
+  type InspectQueryKey,
   parseListOutput,
   toEngineSubject,
 } from "./engine.ts";
@@ -35,7 +35,7 @@ interface InspectedConfig {
 }
 
 /** The relevant fields in the output of `container inspect`. */
-export interface Container {
+export interface InspectedContainer {
   /** The ID of the container's image. */
   readonly Image: string;
   readonly State: { readonly Status: string };
@@ -48,10 +48,10 @@ export interface Container {
     > | null;
   };
   readonly NetworkSettings: { readonly Networks?: object | null };
-  readonly Mounts: readonly Mount[];
+  readonly Mounts: readonly InspectedMount[];
 }
 
-export interface Mount {
+export interface InspectedMount {
   readonly Type: string;
   readonly Name?: string;
   readonly Source: string;
@@ -59,7 +59,7 @@ export interface Mount {
   readonly RW: boolean;
 }
 
-export interface Image {
+export interface InspectedImage {
   readonly Id: string;
   readonly RepoTags?: readonly string[] | null;
   readonly RepoDigests?: readonly string[] | null;
@@ -68,21 +68,21 @@ export interface Image {
 
 export interface ContainerFacts {
   readonly engine: string;
-  readonly container: Container | undefined;
+  readonly container: InspectedContainer | undefined;
   /**
    * The old container, if an interrupted replacement left it under its temporary name ({@link previousName}). It is set
    * only if no container has the configured name.
    */
-  readonly previous?: Container | undefined;
+  readonly previous?: InspectedContainer | undefined;
   /** The configured images, and the images that the existing containers use. */
-  readonly images: readonly Image[];
+  readonly images: readonly InspectedImage[];
   /** The unit file and the secrets file. They are read only if the step sets `quadlet`. */
   readonly quadlet?: { readonly unit: TextFile; readonly secrets: TextFile };
   /** The output lines of {@link prerequisiteQuery}, which runs only before a change. */
   readonly prerequisites?: readonly string[];
 }
 
-export type ContainerSubject = EngineSubject & {
+export type ContainerQueryKey = InspectQueryKey & {
   readonly images: readonly string[];
   readonly isQuadlet: boolean;
 };
@@ -101,7 +101,7 @@ export const quadletPaths = (name: string) => ({
  * nonexistent image `scratch` is used as a placeholder.
  */
 const inspectContainers = (
-  subjects: readonly ContainerSubject[],
+  subjects: readonly ContainerQueryKey[],
 ): Script => script`c3x_inspect container ${subjects.flatMap(({ name }) => [name, previousName(name)])}
 set -f -- ${[...new Set(subjects.flatMap(({ images }) => images))]}
 c3x_key=
@@ -117,8 +117,8 @@ c3x_inspect image "$@"`;
 
 export const containerFacts = defineTextQuery<
   ContainerFacts,
-  ContainerSubject,
-  Inspection,
+  ContainerQueryKey,
+  InspectOutput,
   Planned<ContainerSettings>
 >({
   subject: (settings) => ({
@@ -134,9 +134,11 @@ export const containerFacts = defineTextQuery<
     state: "present",
     facts: {
       engine,
-      container: byName.get(name) as Container | undefined,
-      previous: byName.has(name) ? undefined : (byName.get(previousName(name)) as Container | undefined),
-      images: relatedObjects as readonly Image[],
+      container: byName.get(name) as InspectedContainer | undefined,
+      previous: byName.has(name)
+        ? undefined
+        : (byName.get(previousName(name)) as InspectedContainer | undefined),
+      images: relatedObjects as readonly InspectedImage[],
       ...(unit && secrets && { quadlet: { unit, secrets } }),
     },
   }),

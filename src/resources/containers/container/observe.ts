@@ -11,8 +11,8 @@ import {
   type Planned,
   type ReadRequest,
 } from "../../framework/index.ts";
-import { type CreationRecord, parseCreationRecord } from "./creation-record.ts";
-import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
+import { type ContainerSettingsLabel, parseCreationRecord } from "./creation-record.ts";
+import type { ContainerFacts, InspectedContainer, InspectedImage, InspectedMount } from "./facts.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
 import { expandPorts, normalizeImage } from "./syntax.ts";
 
@@ -89,11 +89,11 @@ export function readDefinition(
   };
 }
 
-export const readEnvironment = ({ Config }: Container): ReadonlyMap<string, string> =>
+export const readEnvironment = ({ Config }: InspectedContainer): ReadonlyMap<string, string> =>
   new Map((Config.Env ?? []).map((text) => [text.split("=", 1)[0]!, text.slice(text.indexOf("=") + 1)]));
 
 /** Returns the container's environment variables that were set through `secret_environment`. */
-export function readSecretEnvironment(container: Container): Readonly<Record<string, string>> {
+export function readSecretEnvironment(container: InspectedContainer): Readonly<Record<string, string>> {
   const names = parseCreationRecord(container)?.secret_environment ?? [];
   return Object.fromEntries([...readEnvironment(container)].filter(([name]) => names.includes(name)));
 }
@@ -104,7 +104,10 @@ const stripHashPrefix = (id: string): string => id.replace(/^sha256:/, "");
  * Returns the local images that match an image name. With Podman, a short name such as `nginx` matches any registry,
  * because Podman adds a registry prefix or `localhost/` itself.
  */
-export function findImagesByName({ images, engine }: ContainerFacts, name: string): readonly Image[] {
+export function findImagesByName(
+  { images, engine }: ContainerFacts,
+  name: string,
+): readonly InspectedImage[] {
   const wanted = normalizeImage(name);
   const isShort = engine === "podman" && !/^(?:[^/]*[.:][^/]*|localhost)\//.test(name);
   const isMatch = (other: string) =>
@@ -125,7 +128,7 @@ export function findImagesByName({ images, engine }: ContainerFacts, name: strin
  */
 function readImage(
   facts: ContainerFacts,
-  { Image: id, Config }: Container,
+  { Image: id, Config }: InspectedContainer,
   { image }: Planned<ContainerSettings>,
 ): string {
   if (typeof image !== "string") return Config.Image;
@@ -140,8 +143,8 @@ function readImage(
  * is fixed when the container is created.
  */
 function readNetworks(
-  { NetworkSettings, HostConfig }: Container,
-  record: CreationRecord,
+  { NetworkSettings, HostConfig }: InspectedContainer,
+  record: ContainerSettingsLabel,
   wanted: readonly string[],
 ): readonly string[] {
   if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
@@ -152,7 +155,7 @@ function readNetworks(
 }
 
 /** Checks whether a mount is an anonymous volume, which the engine creates for a VOLUME instruction of the image. */
-export const isAnonymousVolume = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{64}$/.test(Name);
+export const isAnonymousVolume = ({ Name = "" }: InspectedMount): boolean => /^[0-9a-f]{64}$/.test(Name);
 
 const engineVariablePattern = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
 
@@ -161,10 +164,10 @@ const engineVariablePattern = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|f
  * `options` stays empty, because extra options cannot be distinguished from the engine's defaults.
  */
 function inferCreationRecord(
-  { Config, HostConfig, Mounts }: Container,
-  image: NonNullable<Image["Config"]>,
+  { Config, HostConfig, Mounts }: InspectedContainer,
+  image: NonNullable<InspectedImage["Config"]>,
   settings: Planned<ContainerSettings>,
-): CreationRecord {
+): ContainerSettingsLabel {
   const command = Config.Cmd ?? [];
   const mode = HostConfig.NetworkMode;
   return {

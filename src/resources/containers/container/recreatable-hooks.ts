@@ -28,13 +28,13 @@ import { checkBindSources, listVolumeHostPaths } from "./bind-sources.ts";
 import {
   checkMapKeys,
   defineInspectQuery,
-  type EngineSubject,
   engineObjectId,
   engineObjectImport,
   engineOperation,
   type engineSettings,
   formatAssignments,
   hasSameEntries,
+  type InspectQueryKey,
   parseListOutput,
   reportEngineFailure,
   toEngineSubject,
@@ -61,12 +61,13 @@ export const driverSettings = (example: string) => ({
   labels: partialMapSetting("The labels to set on the object."),
 });
 
-type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
+type NetworkOrVolumeSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
 
 /** The settings of a network or volume as read from the host. `S` is the resource's schema. */
-export type InspectedValues<S> = PartialValues<S> & Pick<PartialValues<CommonSettings>, "options" | "labels">;
+export type InspectedValues<S> = PartialValues<S> &
+  Pick<PartialValues<NetworkOrVolumeSettings>, "options" | "labels">;
 
-export interface RecreatableFacts<S> {
+export interface NetworkOrVolumeFacts<S> {
   readonly engine: string;
   /** The settings as read from the host, or undefined if the network or volume does not exist. */
   readonly settings: InspectedValues<S> | undefined;
@@ -81,7 +82,7 @@ export interface RecreatableFacts<S> {
  * The behaviour that differs between the network and volume resources. `I` is the parsed `inspect` output for one
  * network or volume.
  */
-interface RecreatableKind<S, I> {
+interface NetworkOrVolumeKind<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
   readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
@@ -97,9 +98,9 @@ interface RecreatableKind<S, I> {
 }
 
 /** Returns the lifecycle hooks that the network and volume resources share. */
-export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: RecreatableKind<S, I>) {
-  type Facts = RecreatableFacts<S>;
-  type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
+export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: NetworkOrVolumeKind<S, I>) {
+  type Facts = NetworkOrVolumeFacts<S>;
+  type AnyPhase = (Planned<S> | Desired<S>) & Planned<NetworkOrVolumeSettings>;
   const { noun, settings: declarations, listRemovalBlockers } = kind;
   const findUnmet = (settings: AnyPhase, facts: Facts) =>
     findUnmetSettings<S>(declarations, settings, selectComparedValues(settings, facts));
@@ -117,7 +118,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: R
   }): Probe | undefined {
     if (purpose === "refresh" || findUnmet(settings, facts).length === 0) return undefined;
     const { engine } = facts;
-    const { name }: Planned<CommonSettings> = settings;
+    const { name }: Planned<NetworkOrVolumeSettings> = settings;
     const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
     return {
       type: "script",
@@ -135,11 +136,11 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: R
   }
 
   function recreate(
-    request: { desired: Desired<S> & Desired<CommonSettings>; facts: Facts } & IsSetAccessor<S>,
+    request: { desired: Desired<S> & Desired<NetworkOrVolumeSettings>; facts: Facts } & IsSetAccessor<S>,
   ): readonly Operation[] {
     const { facts } = request;
     if (facts.settings && findUnmet(request.desired, facts).length === 0) return [];
-    const desired: Desired<CommonSettings> = request.desired;
+    const desired: Desired<NetworkOrVolumeSettings> = request.desired;
     return [
       ...checkBindSources(desired, listVolumeHostPaths(desired.options)),
       ...remove(desired.name, facts),
@@ -183,8 +184,8 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: R
 
 /** Returns the settings read from the host, without any options and labels that are not in the configuration. */
 function selectComparedValues<S>(
-  settings: Planned<CommonSettings>,
-  { settings: found }: RecreatableFacts<S>,
+  settings: Planned<NetworkOrVolumeSettings>,
+  { settings: found }: NetworkOrVolumeFacts<S>,
 ): PartialValues<S> {
   const named = (map: "options" | "labels") => {
     const keys = new Map(knownEntries(settings[map]));
@@ -194,8 +195,8 @@ function selectComparedValues<S>(
 }
 
 function buildQuery<S, I>(
-  kind: RecreatableKind<S, I>,
-): FactQuery<RecreatableFacts<S>, EngineSubject, Planned<typeof engineSettings>> {
+  kind: NetworkOrVolumeKind<S, I>,
+): FactQuery<NetworkOrVolumeFacts<S>, InspectQueryKey, Planned<typeof engineSettings>> {
   const { buildScript, parse } = defineInspectQuery(
     (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
   );
@@ -215,7 +216,7 @@ function buildQuery<S, I>(
 function create(
   noun: string,
   engine: string,
-  { name, options, labels }: Desired<CommonSettings>,
+  { name, options, labels }: Desired<NetworkOrVolumeSettings>,
   flags: readonly string[],
 ): Operation {
   const command = script`${engine} ${noun} create`;

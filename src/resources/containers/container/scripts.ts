@@ -2,12 +2,12 @@
 import { lines, raw, type Script, script } from "../../framework/index.ts";
 import { type ContainerSpec, formatRecordLabel } from "./creation-record.ts";
 import { formatAssignments } from "./engine.ts";
-import { type Container, type ContainerFacts, previousName } from "./facts.ts";
+import { type ContainerFacts, type InspectedContainer, previousName } from "./facts.ts";
 import { isAnonymousVolume } from "./observe.ts";
 import { normalizeVolume } from "./syntax.ts";
 import { withVariables } from "./variables.ts";
 
-const isActive = (container: Container | undefined): boolean =>
+const isActive = (container: InspectedContainer | undefined): boolean =>
   /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");
 
 /** Returns a command prefix that unpauses a paused container, because Podman cannot stop a container in that state. */
@@ -111,7 +111,7 @@ ${lines(otherNetworks.map((other) => script`${engine} network connect ${other} $
  */
 function listInheritedVolumes(
   { volumes, options }: ContainerSpec,
-  container: Container | undefined,
+  container: InspectedContainer | undefined,
 ): readonly string[] {
   const mountedPaths = [
     ...volumes.map((volume) => normalizeVolume(volume).split(":")[1]),

@@ -19,7 +19,7 @@ const volumeSettings = {
   on_remove: onRemoveKeepByDefault("the volume and all of its data are deleted"),
 };
 
-interface Volume {
+interface InspectedVolume {
   readonly Driver: string;
   readonly Options?: Readonly<Record<string, string>> | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
@@ -38,7 +38,7 @@ export const containerVolumeKind = defineStep({
   ...defineRecreatableHooks({
     noun: "volume",
     settings: volumeSettings,
-    parse: ({ Driver: driver, Options: options = null, Labels: labels = null }: Volume) => ({
+    parse: ({ Driver: driver, Options: options = null, Labels: labels = null }: InspectedVolume) => ({
       driver,
       options,
       labels,

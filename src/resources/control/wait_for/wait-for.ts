@@ -27,7 +27,7 @@ import {
 import { buildHttpCheckScript, noHttpClientStatus } from "./http.ts";
 import { type WaitForSettings, waitDefaults, waitForSettings } from "./schema.ts";
 
-type DesiredWait = Desired<WaitForSettings>;
+type DesiredWaitForSettings = Desired<WaitForSettings>;
 
 const runCondition = runsWhenChanged(waitForSettings, []);
 
@@ -75,13 +75,13 @@ function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>):
   ];
 }
 
-function describeTarget({ port, path, http }: DesiredWait): string {
+function describeTarget({ port, path, http }: DesiredWaitForSettings): string {
   if (port !== null) return `TCP port ${port}`;
   if (http !== null) return redactUrl(http);
   return path !== null ? path : "command";
 }
 
-function buildWaitOperation(desired: DesiredWait): Operation {
+function buildWaitOperation(desired: DesiredWaitForSettings): Operation {
   return {
     do: "wait",
     probe: buildProbe(desired),
@@ -98,7 +98,7 @@ function buildWaitOperation(desired: DesiredWait): Operation {
  */
 const redactUrl = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
 
-function describeCondition(desired: DesiredWait, absent: boolean): string {
+function describeCondition(desired: DesiredWaitForSettings, absent: boolean): string {
   const { port, path, http } = desired;
   if (http !== null) {
     const word = absent ? "to stop responding" : "to respond";
@@ -113,7 +113,7 @@ function describeCondition(desired: DesiredWait, absent: boolean): string {
  * Builds the probe that succeeds once the wait condition is met. A negated user command runs in a subshell, so that an
  * `exit` in it does not end the script.
  */
-function buildProbe(desired: DesiredWait): Probe {
+function buildProbe(desired: DesiredWaitForSettings): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
     return { type: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
@@ -123,7 +123,7 @@ function buildProbe(desired: DesiredWait): Probe {
   return { type: "script", script: state === "absent" ? script`! { ${test}; }` : test };
 }
 
-function buildUrlProbe(desired: DesiredWait, url: string): Probe {
+function buildUrlProbe(desired: DesiredWaitForSettings, url: string): Probe {
   const statuses = desired.http_status;
   const wanted = desired.state !== "absent";
   return desired.http_from === "controller"

@@ -101,7 +101,7 @@ interface DatabaseFacts extends ServerIdentity {
 
 const querySettings = ["name", ...loginSettingNames] as const;
 
-type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
+type MysqlDatabaseQueryKey = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
 const databaseFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<DatabaseSettings>) => knownSettings(settings, querySettings),
@@ -116,7 +116,7 @@ SELECT 'case', @@lower_case_table_names;`,
       ignoresCase: tagged("case").some(([mode]) => mode !== "0"),
     };
   },
-  each: ({ name }: Subject) =>
+  each: ({ name }: MysqlDatabaseQueryKey) =>
     `SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${quoteLiteral(name)};`,
   parse: (rows, server) => ({
     ...server,
@@ -186,7 +186,7 @@ const checkCharsetAndCollation = (
   ),
 ];
 
-const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
+const dropDatabase = (settings: MysqlDatabaseQueryKey, { database }: DatabaseFacts): readonly Operation[] =>
   executeSql(
     mysql,
     settings,

@@ -23,7 +23,7 @@ export const grantIdentity = ["user", "host", "database", "table"] as const;
 
 const querySettings = [...grantIdentity, ...loginSettingNames] as const;
 
-type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
+type MysqlGrantQueryKey = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
 /**
  * The table-level privileges that the MySQL and MariaDB manuals list for GRANT. Each server supports a subset of them.
@@ -39,7 +39,7 @@ const databasePrivileges = [
   ),
 ];
 
-export function getGrantLevel({ database, table }: Subject): "USER" | "SCHEMA" | "TABLE" {
+export function getGrantLevel({ database, table }: MysqlGrantQueryKey): "USER" | "SCHEMA" | "TABLE" {
   if (database === "*") return "USER";
   return table === "*" ? "SCHEMA" : "TABLE";
 }
@@ -51,7 +51,7 @@ export function getGrantLevel({ database, table }: Subject): "USER" | "SCHEMA" |
 const buildNameCondition = (column: string, name: string): string =>
   `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${quoteLiteral(name)}), ${quoteLiteral(name)}))`;
 
-function buildGrantQuery(grant: Subject): string {
+function buildGrantQuery(grant: MysqlGrantQueryKey): string {
   const level = getGrantLevel(grant);
   const conditions = [
     `HEX(GRANTEE) = HEX(${quoteLiteral(`'${grant.user}'@'${getAccountHost(grant)}'`)})`,

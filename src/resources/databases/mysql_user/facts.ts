@@ -66,7 +66,7 @@ export const connectsToSocket = ({
 
 const querySettings = ["name", "host", ...loginSettingNames] as const;
 
-export type Subject = Pick<Stored<AccountSettings>, (typeof querySettings)[number]>;
+export type MysqlUserQueryKey = Pick<Stored<AccountSettings>, (typeof querySettings)[number]>;
 
 export const userFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<AccountSettings>) => knownSettings(settings, querySettings),
@@ -83,7 +83,7 @@ SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
       usesTls: tagged("Ssl_cipher").flat().some(Boolean),
     };
   },
-  each: (subject: Subject) =>
+  each: (subject: MysqlUserQueryKey) =>
     `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${quoteLiteral(subject.name)} AND Host = ${quoteLiteral(getAccountHost(subject))};`,
   parse([row], server, subject): UserFacts {
     if (row === undefined) return server;

@@ -37,11 +37,11 @@ import {
 } from "../shared/mysql.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
 import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
-import { connectsToSocket, type Subject, type UserFacts, userFacts } from "./facts.ts";
+import { connectsToSocket, type MysqlUserQueryKey, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
 import { type AccountSettings, accountSettings } from "./schema.ts";
 
-type Account = Planned<AccountSettings>;
+type PlannedMysqlAccount = Planned<AccountSettings>;
 
 export const mysqlUserKind = defineStep({
   name: "mysql_user",
@@ -102,7 +102,7 @@ export const mysqlUserKind = defineStep({
 const checkDrop = ({ user, ownLogin }: UserFacts): readonly Diagnostic[] =>
   user && ownLogin ? [lockoutError] : [];
 
-const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation[] =>
+const dropAccount = (settings: MysqlUserQueryKey, { user }: UserFacts): readonly Operation[] =>
   executeSql(
     mysql,
     settings,
@@ -114,16 +114,19 @@ const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation
  * Returns the authentication plugin that the account will use. Returns undefined for MySQL's default plugin, which
  * depends on the server's version and configuration.
  */
-const getDesiredPlugin = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
+const getDesiredPlugin = (
+  settings: PlannedMysqlAccount,
+  { user, isMariadb }: UserFacts,
+): string | undefined =>
   knownStrings([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
 
 const usesPassword = (plugin: string | undefined): boolean =>
   plugin === undefined || /_password$|^ed25519$|^parsec$/.test(plugin);
 
-const isNewPlugin = (settings: Account, facts: UserFacts): boolean =>
+const isNewPlugin = (settings: PlannedMysqlAccount, facts: UserFacts): boolean =>
   facts.user === undefined || getDesiredPlugin(settings, facts) !== facts.user.plugin;
 
-function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[] {
+function checkAccount(settings: PlannedMysqlAccount, facts: UserFacts): readonly Diagnostic[] {
   const unknown = reportUnknownNames(
     "plugin",
     "active plugin",
@@ -146,7 +149,7 @@ function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[
   return causesLockout(settings, facts) ? [lockoutError] : [];
 }
 
-function allowsPasswordlessLogin(settings: Account, facts: UserFacts): boolean {
+function allowsPasswordlessLogin(settings: PlannedMysqlAccount, facts: UserFacts): boolean {
   if (settings.password !== null || !usesPassword(getDesiredPlugin(settings, facts))) return false;
   if (isNewPlugin(settings, facts)) return (settings.locked ?? facts.user?.locked) !== true;
   return facts.hash === "" && facts.user?.locked === true && settings.locked === false;
@@ -156,10 +159,10 @@ function allowsPasswordlessLogin(settings: Account, facts: UserFacts): boolean {
  * Checks whether the step could log in with socket authentication. That requires the account name to match the
  * operating system user, which holds for the client's default account and for root with `become`.
  */
-const mayLogInBySocket = (settings: Account): boolean =>
+const mayLogInBySocket = (settings: PlannedMysqlAccount): boolean =>
   connectsToSocket(settings) && (settings.login_user ?? "root") === "root";
 
-function causesLockout(settings: Account, facts: UserFacts): boolean {
+function causesLockout(settings: PlannedMysqlAccount, facts: UserFacts): boolean {
   const { password } = settings;
   if (facts.ownLogin === undefined) return false;
   if (settings.locked === true) return true;
@@ -185,12 +188,12 @@ const getHashToSend = (plugin: string | undefined, password: string, facts: User
  * Checks whether the password could appear in the server's logs. MySQL redacts passwords, but MariaDB logs statements
  * verbatim.
  */
-const mayLogPassword = (settings: Account, facts: UserFacts): boolean =>
+const mayLogPassword = (settings: PlannedMysqlAccount, facts: UserFacts): boolean =>
   facts.isMariadb &&
   typeof settings.password === "string" &&
   getHashToSend(getDesiredPlugin(settings, facts), settings.password, facts) === undefined;
 
-function warnAboutPasswordLogging(settings: Account, facts: UserFacts): readonly Diagnostic[] {
+function warnAboutPasswordLogging(settings: PlannedMysqlAccount, facts: UserFacts): readonly Diagnostic[] {
   if (!mayLogPassword(settings, facts)) return [];
   const cause = facts.rejectsHashes
     ? "The server rejects hashes because of strict_password_validation"

@@ -64,7 +64,7 @@ interface DatabaseFacts extends PostgresqlServer {
 
 const querySettings = ["name", "extensions", ...loginSettingNames] as const;
 
-type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
+type PostgresqlDatabaseQueryKey = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
 export const postgresqlDatabaseKind = defineStep({
   name: "postgresql_database",
@@ -81,7 +81,7 @@ export const postgresqlDatabaseKind = defineStep({
   settings: databaseSettings,
   occupies: { id: createServerIdHooks<DatabaseSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
   read: {
-    query: postgresqlFacts<DatabaseFacts, Subject, Planned<DatabaseSettings>>(
+    query: postgresqlFacts<DatabaseFacts, PostgresqlDatabaseQueryKey, Planned<DatabaseSettings>>(
       (settings) => knownSettings(settings, querySettings),
       buildDatabaseQuery,
     ),
@@ -109,7 +109,10 @@ const checkDrop = (
   { database }: DatabaseFacts,
 ): readonly Diagnostic[] => (database ? protectSystemDatabase(/^(?:postgres|template[01])$/, name) : []);
 
-const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
+const dropDatabase = (
+  settings: PostgresqlDatabaseQueryKey,
+  { database }: DatabaseFacts,
+): readonly Operation[] =>
   executeSql(
     psql,
     settings,
@@ -117,7 +120,7 @@ const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly 
     database ? [`DROP DATABASE ${quoteIdentifier(settings.name)};`] : [],
   );
 
-function buildDatabaseQuery({ name, extensions }: Subject): string {
+function buildDatabaseQuery({ name, extensions }: PostgresqlDatabaseQueryKey): string {
   const databaseQuery = selectJson(
     {
       database: jsonObject({ owner: "pg_get_userbyid(datdba)", connection_limit: "datconnlimit" }),

@@ -44,7 +44,7 @@ import {
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
-import { type TargetName, targets } from "./targets.ts";
+import { type GrantObjectTypeName, targets } from "./targets.ts";
 
 /** The current privileges of a role. Only the server's fields are set if Conn3x cannot connect to the database. */
 interface GrantFacts extends PostgresqlServer {
@@ -67,10 +67,10 @@ const identity = ["role", "database", "on", "schema", "object", "creator"] as co
 
 const querySettings = [...identity, ...loginSettingNames] as const;
 
-type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
+type PostgresqlGrantQueryKey = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
 /** The settings that identify a grant. They are part of the id, so they are known whenever the server is read. */
-type Grant = Pick<Subject, (typeof identity)[number]>;
+type GrantIdentity = Pick<PostgresqlGrantQueryKey, (typeof identity)[number]>;
 
 export const postgresqlGrantKind = defineStep({
   name: "postgresql_grant",
@@ -89,7 +89,7 @@ export const postgresqlGrantKind = defineStep({
   validate: checkGrant,
   occupies: { id: createServerIdHooks<GrantSettings>(identity, formatGrantId), lock: postgresqlLock },
   read: {
-    query: postgresqlFacts<GrantFacts, Subject, Planned<GrantSettings>>(
+    query: postgresqlFacts<GrantFacts, PostgresqlGrantQueryKey, Planned<GrantSettings>>(
       (settings) => knownSettings(settings, querySettings),
       buildGrantQuery,
     ),
@@ -108,7 +108,7 @@ export const postgresqlGrantKind = defineStep({
       return {
         role,
         database,
-        on: on as TargetName,
+        on: on as GrantObjectTypeName,
         schema: schema || undefined,
         object: object || undefined,
       };
@@ -116,21 +116,21 @@ export const postgresqlGrantKind = defineStep({
   },
 });
 
-function formatGrantId(grant: Grant): string {
+function formatGrantId(grant: GrantIdentity): string {
   const { role, database, on, object, creator } = grant;
   const path = [database, on !== "database" && grant.schema, object].filter(Boolean).join(".");
   return `${role} on ${on} ${path}${creator ? ` of ${creator}` : ""}`;
 }
 
-const isPublic = ({ role }: Pick<Grant, "role">): boolean => role === "PUBLIC" || role === "public";
+const isPublic = ({ role }: Pick<GrantIdentity, "role">): boolean => role === "PUBLIC" || role === "public";
 
-const granteeOid = (grant: Grant): string =>
+const granteeOid = (grant: GrantIdentity): string =>
   isPublic(grant) ? "0" : `(SELECT oid FROM pg_roles WHERE rolname = ${quoteLiteral(grant.role)})`;
 
-const buildFromClause = (grant: Grant): string =>
+const buildFromClause = (grant: GrantIdentity): string =>
   `FROM (${targets[grant.on].objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
 
-function buildGrantQuery(grant: Grant): string {
+function buildGrantQuery(grant: GrantIdentity): string {
   const { aclType, names, objects } = targets[grant.on];
   // Only count privileges that the object's owner granted. Those are the ones that a superuser's GRANT and REVOKE
   // affect, because PostgreSQL runs them on behalf of the owner.

@@ -12,7 +12,7 @@ import {
 } from "../../framework/index.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
-import { type TargetName, targets } from "./targets.ts";
+import { type GrantObjectTypeName, targets } from "./targets.ts";
 
 const name = { identity: true, check: validateIdentifier } as const;
 
@@ -29,7 +29,7 @@ export const grantSettings = {
     required: true,
     description: "The name of the database that the privileges apply to.",
   }),
-  on: oneOf(Object.keys(targets) as TargetName[], {
+  on: oneOf(Object.keys(targets) as GrantObjectTypeName[], {
     required: true,
     identity: true,
     description:

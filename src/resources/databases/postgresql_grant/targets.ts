@@ -5,36 +5,36 @@
 import { quoteLiteral } from "../shared/psql.ts";
 
 /** The settings that select the database objects, such as tables or sequences, that a grant applies to. */
-export interface ObjectSelector {
+export interface GrantObjectSelector {
   readonly schema: string;
   readonly object: string | null;
   readonly creator: string | null;
 }
 
-export interface GrantTarget {
+export interface GrantObjectType {
   /** The letter that identifies the object type in PostgreSQL's `acldefault` function. */
   readonly aclType: string;
   /**
    * Returns a query with one row per selected object. The columns are `acl`, `owner`, the SQL that precedes GRANT
    * (`prefix`), and the SQL that follows ON (`target`).
    */
-  readonly objects: (grant: ObjectSelector) => string;
+  readonly objects: (grant: GrantObjectSelector) => string;
   /**
    * Returns a query that lists the valid values of the `object` setting, such as table names. It is only defined for
    * grants on a single named object.
    */
-  readonly names?: (grant: ObjectSelector) => string;
+  readonly names?: (grant: GrantObjectSelector) => string;
 }
 
-const buildSchemaOidQuery = (grant: ObjectSelector): string =>
+const buildSchemaOidQuery = (grant: GrantObjectSelector): string =>
   `(SELECT oid FROM pg_namespace WHERE nspname = ${quoteLiteral(grant.schema)})`;
 
 const catalogueTarget = (
   aclType: string,
   columnPrefix: string,
   target: string,
-  from: (grant: ObjectSelector) => string,
-): GrantTarget => ({
+  from: (grant: GrantObjectSelector) => string,
+): GrantObjectType => ({
   aclType,
   objects: (grant) =>
     `SELECT coalesce(${columnPrefix}acl, acldefault('${aclType}', ${ownerColumn(columnPrefix)})) AS acl, ${ownerColumn(columnPrefix)} AS owner, '' AS prefix, ${target} AS target FROM ${from(grant)}`,
@@ -48,8 +48,8 @@ function relationTargets(
   aclType: string,
   keyword: string,
   relkinds: string,
-): { readonly all: GrantTarget; readonly one: GrantTarget } {
-  const from = (grant: ObjectSelector) =>
+): { readonly all: GrantObjectType; readonly one: GrantObjectType } {
+  const from = (grant: GrantObjectSelector) =>
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${buildSchemaOidQuery(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
   return {
@@ -71,7 +71,7 @@ function relationTargets(
  *
  * @param objectType the letter that identifies the object type in `pg_default_acl`
  */
-const defaultPrivilegesTarget = (aclType: string, objectType: string, keyword: string): GrantTarget => ({
+const defaultPrivilegesTarget = (aclType: string, objectType: string, keyword: string): GrantObjectType => ({
   aclType,
   objects(grant) {
     const creator =
@@ -115,7 +115,7 @@ export const targets = {
   future_tables: defaultPrivilegesTarget("r", "r", "TABLES"),
   future_sequences: defaultPrivilegesTarget("s", "S", "SEQUENCES"),
   future_functions: defaultPrivilegesTarget("f", "f", "FUNCTIONS"),
-} satisfies Record<string, GrantTarget>;
+} satisfies Record<string, GrantObjectType>;
 
 /** A valid value of the `postgresql_grant` setting `on`. */
-export type TargetName = keyof typeof targets;
+export type GrantObjectTypeName = keyof typeof targets;

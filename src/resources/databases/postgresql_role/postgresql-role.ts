@@ -63,7 +63,7 @@ interface RoleFacts extends PostgresqlServer {
 
 const querySettings = ["name", ...loginSettingNames] as const;
 
-type Subject = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
+type PostgresqlRoleQueryKey = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
 
 export const postgresqlRoleKind = defineStep({
   name: "postgresql_role",
@@ -80,7 +80,7 @@ export const postgresqlRoleKind = defineStep({
   settings: roleSettings,
   occupies: { id: createServerIdHooks<RoleSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
   read: {
-    query: postgresqlFacts<RoleFacts, Subject, Planned<RoleSettings>>(
+    query: postgresqlFacts<RoleFacts, PostgresqlRoleQueryKey, Planned<RoleSettings>>(
       (settings) => knownSettings(settings, querySettings),
       buildRoleQuery,
     ),
@@ -119,7 +119,7 @@ function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFa
   ];
 }
 
-const dropRole = (settings: Subject, { role }: RoleFacts): readonly Operation[] =>
+const dropRole = (settings: PostgresqlRoleQueryKey, { role }: RoleFacts): readonly Operation[] =>
   executeSql(psql, settings, "drop the role", role ? [`DROP ROLE ${quoteIdentifier(settings.name)};`] : []);
 
 const selfDemotionError = persistentErrorAt(
@@ -132,7 +132,7 @@ const selfDemotionError = persistentErrorAt(
 const causesLockout = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>
   login === false || (typeof password === "string" && typeof current === "string" && password !== current);
 
-function buildRoleQuery({ name }: Subject): string {
+function buildRoleQuery({ name }: PostgresqlRoleQueryKey): string {
   const role = jsonObject({
     ...Object.fromEntries(roleFlags.map(({ name, column }) => [name, column])),
     connection_limit: "rolconnlimit",

@@ -14,7 +14,7 @@ import {
   Unknown,
 } from "../../framework/index.ts";
 
-type State = { readonly state: MaybeUnknown<"present" | "absent"> };
+type PresentOrAbsentSetting = { readonly state: MaybeUnknown<"present" | "absent"> };
 
 /**
  * Declares the `state` setting for a database, account or role.
@@ -24,7 +24,7 @@ type State = { readonly state: MaybeUnknown<"present" | "absent"> };
 export const droppableState = (absent: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
 /** Checks whether the database, account or role is configured with `state = "absent"`. */
-export const isDropped = ({ state }: State): boolean => state === "absent";
+export const isDropped = ({ state }: PresentOrAbsentSetting): boolean => state === "absent";
 
 /** Reports drift (`state = "present"`) if a database, account or role exists although it is configured as absent. */
 export const observeDropped = (exists: boolean) => (exists ? ({ state: "present" } as const) : {});
@@ -37,7 +37,11 @@ export const observeDropped = (exists: boolean) => (exists ? ({ state: "present"
  */
 export const reportUnlessDropped =
   (noun: string) =>
-  (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & { readonly settings: State }) =>
+  (
+    request: Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
+      readonly settings: PresentOrAbsentSetting;
+    },
+  ) =>
     request.phase === "delete" && isDropped(request.settings) ? [] : reportReadFailure(noun)(request);
 
 /**
@@ -52,12 +56,12 @@ export const refuseOnProblems = (
 /** Detects when a database would be dropped, so that the framework can guard against data loss. */
 export const databaseDataLoss = {
   location: "the database",
-  onDelete: ({ prior }: { readonly prior: State }) => !isDropped(prior),
+  onDelete: ({ prior }: { readonly prior: PresentOrAbsentSetting }) => !isDropped(prior),
   onApply: ({
     config,
     facts,
   }: {
-    readonly config: State;
+    readonly config: PresentOrAbsentSetting;
     readonly facts: { readonly database?: unknown } | undefined;
   }) =>
     (isDropped(config) || config.state instanceof Unknown) &&

@@ -1,7 +1,7 @@
 import {
-  type Anchors,
   EditError,
   type FilePart,
+  type InsertPositionSettings,
   insertionIndex,
   joinLines,
   spliceLines,
@@ -12,10 +12,10 @@ import {
 export const defaultMarker = "# {mark} {name} (managed by Conn3x)";
 
 /** The settings that locate a block. The default marker applies if `marker` is null. */
-type BlockName = { readonly name: string; readonly marker: string | null };
+type BlockMarkerSettings = { readonly name: string; readonly marker: string | null };
 
 /** Returns the begin and end marker lines of a block. */
-export function formatMarkers({ marker, name }: BlockName): readonly [begin: string, end: string] {
+export function formatMarkers({ marker, name }: BlockMarkerSettings): readonly [begin: string, end: string] {
   const line = (mark: string) =>
     (marker ?? defaultMarker).replace(/\{(mark|name)\}/g, (_, field) => (field === "mark" ? mark : name));
   return [line("BEGIN"), line("END")];
@@ -39,7 +39,7 @@ export const isSameContent = (a: string, b: string): boolean =>
  */
 function findMarkers(
   lines: readonly TextLine[],
-  block: BlockName,
+  block: BlockMarkerSettings,
 ): readonly [begin: number, end: number] | undefined {
   const [begins = [], ends = []] = formatMarkers(block).map((marker) =>
     lines.flatMap(({ text }, index) => (text.trim() === marker.trim() ? [index] : [])),
@@ -59,7 +59,7 @@ function findMarkers(
 }
 
 /** The functions that find, write and remove a block in the content of a file. */
-export const blockPart: FilePart<BlockName, { readonly content: string | null }> = {
+export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string | null }> = {
   locatedBy: ["name", "marker"],
   holds: ["content"],
   anchoredAs: "block",
@@ -91,7 +91,10 @@ export const blockPart: FilePart<BlockName, { readonly content: string | null }>
  * Returns the line index at which to insert a new block. If the anchor is inside another block, the index is moved
  * outside that block, because the step that manages it would remove the inserted lines.
  */
-function findInsertionIndex(lines: readonly TextLine[], desired: BlockName & Anchors): number {
+function findInsertionIndex(
+  lines: readonly TextLine[],
+  desired: BlockMarkerSettings & InsertPositionSettings,
+): number {
   const index = insertionIndex(lines, desired);
   const [isBegin, isEnd] = formatMarkers({ ...desired, name: "\0" }).map((marker) => {
     const [prefix = "", ...rest] = marker.trim().split("\0");

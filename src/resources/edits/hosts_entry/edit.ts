@@ -17,12 +17,12 @@ export const hostsFile = "/etc/hosts";
 
 type HostName = { readonly name: string };
 
-type HostValues = {
+type HostsEntryValues = {
   readonly addresses: readonly string[] | null;
   readonly aliases: readonly string[] | null;
 };
 
-interface HostsLine {
+interface HostsFileLine {
   readonly line: TextLine;
   readonly address: string;
   /** The canonical host name, followed by its aliases. */
@@ -41,7 +41,7 @@ const includesEquivalent = (words: readonly string[], word: string): boolean =>
 export const haveEquivalentItems = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((word) => includesEquivalent(b, word)) && b.every((word) => includesEquivalent(a, word));
 
-function findEntries(lines: readonly TextLine[], host: HostName): readonly HostsLine[] {
+function findEntries(lines: readonly TextLine[], host: HostName): readonly HostsFileLine[] {
   const name = host.name.toLowerCase();
   return lines.flatMap((line) => {
     const fields = line.text.split("#", 1)[0]!.trimEnd();
@@ -52,10 +52,10 @@ function findEntries(lines: readonly TextLine[], host: HostName): readonly Hosts
 }
 
 /** Returns the aliases of a host name in an entry. The list is empty if the name is itself an alias in that entry. */
-const getAliases = ({ names }: HostsLine, { name }: HostName): readonly string[] =>
+const getAliases = ({ names }: HostsFileLine, { name }: HostName): readonly string[] =>
   includesEquivalent(names.slice(0, 1), name) ? names.slice(1) : [];
 
-const formatEntry = ({ address, names, comment }: Omit<HostsLine, "line">): string =>
+const formatEntry = ({ address, names, comment }: Omit<HostsFileLine, "line">): string =>
   `${address}\t${names.join(" ")}${comment}`;
 
 /**
@@ -64,8 +64,8 @@ const formatEntry = ({ address, names, comment }: Omit<HostsLine, "line">): stri
  */
 function replaceNames(
   lines: readonly TextLine[],
-  entries: readonly HostsLine[],
-  getNames: (entry: HostsLine) => readonly string[],
+  entries: readonly HostsFileLine[],
+  getNames: (entry: HostsFileLine) => readonly string[],
 ) {
   const byLine = new Map(entries.map((entry) => [entry.line, entry]));
   return lines.flatMap((line) => {
@@ -78,12 +78,12 @@ function replaceNames(
 
 /** Returns the names in an entry that the step does not manage. */
 const getUnmanagedNames = (
-  { names }: HostsLine,
-  { name, aliases }: HostName & HostValues,
+  { names }: HostsFileLine,
+  { name, aliases }: HostName & HostsEntryValues,
 ): readonly string[] => names.filter((one) => !includesEquivalent([name, ...(aliases ?? [])], one));
 
 /** The functions that find, write and remove a host name in the content of `/etc/hosts`. */
-export const hostsPart: FilePart<HostName, HostValues> = {
+export const hostsPart: FilePart<HostName, HostsEntryValues> = {
   file: hostsFile,
   locatedBy: ["name"],
   holds: ["addresses", "aliases"],
@@ -105,7 +105,7 @@ export const hostsPart: FilePart<HostName, HostValues> = {
     const addresses = desired.addresses ?? entries.map(({ address }) => address);
     const { aliases } = desired;
     const names = [desired.name, ...(aliases ?? [])];
-    const isManagedEntry = (entry: HostsLine) =>
+    const isManagedEntry = (entry: HostsFileLine) =>
       aliases !== null && includesEquivalent(entry.names.slice(0, 1), names[0]!);
     const retained = entries.filter(
       (entry) => includesEquivalent(addresses, entry.address) && (aliases === null || isManagedEntry(entry)),

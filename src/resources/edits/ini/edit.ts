@@ -1,5 +1,11 @@
 import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from "../../framework/index.ts";
-import { type Assignment, type Dialect, type Entry, parseIni, parseSectionHeader } from "./syntax.ts";
+import {
+  type IniDialect,
+  type IniEntry,
+  type IniKeyValueLine,
+  parseIni,
+  parseSectionHeader,
+} from "./syntax.ts";
 
 /**
  * The settings that identify a key in an INI file. The boolean options can be null, because the check for conflicting
@@ -15,7 +21,7 @@ type IniKey = {
 
 type IniValues = { readonly value: string | null; readonly values: readonly string[] | null };
 
-function getDialect(settings: IniKey): Dialect {
+function getDialect(settings: IniKey): IniDialect {
   const separator = settings.separator || "=";
   const delimiter = separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
   return { delimiter, inlineComments: settings.inline_comments === true };
@@ -31,7 +37,7 @@ function findKey(content: Buffer, settings: IniKey) {
   const fold = (name: unknown) =>
     settings.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
   const sections = all.filter(({ name }) => fold(name) === fold(settings.section));
-  const isKey = ({ key }: Entry) => fold(key) === fold(settings.key);
+  const isKey = ({ key }: IniEntry) => fold(key) === fold(settings.key);
   return {
     lines,
     section: sections.at(-1),
@@ -81,12 +87,12 @@ export const iniPart: FilePart<IniKey, IniValues> = {
 };
 
 /** Formats an existing assignment with a new value, preserving its original spacing if it has any. */
-function formatAssignment(old: Assignment, value: string, defaultSeparator: string): string {
+function formatAssignment(old: IniKeyValueLine, value: string, defaultSeparator: string): string {
   const separator = /^(\n|$)/.test(old.value) || defaultSeparator === "" ? defaultSeparator : old.separator;
   return `${old.indent}${old.key}${separator}${value}${old.trailer}`.trimEnd();
 }
 
-function removeEntries(lines: readonly TextLine[], entries: readonly Entry[]): readonly TextLine[] {
+function removeEntries(lines: readonly TextLine[], entries: readonly IniEntry[]): readonly TextLine[] {
   const removed = new Set(entries.flatMap(({ start, end }) => lines.slice(start, end)));
   return lines.filter((line) => !removed.has(line));
 }

@@ -4,14 +4,14 @@
  */
 import type { TextLine } from "../../framework/index.ts";
 
-export interface Dialect {
+export interface IniDialect {
   /** The character that separates a key from its value. A space means any whitespace. */
   readonly delimiter: "=" | ":" | " ";
   readonly inlineComments: boolean;
 }
 
 /** A parsed key-value line. Concatenating `indent`, `key`, `separator`, `value` and `trailer` reproduces the line. */
-export interface Assignment {
+export interface IniKeyValueLine {
   readonly indent: string;
   readonly key: string;
   /** The delimiter with its surrounding whitespace. It is empty for a key without a value. */
@@ -21,21 +21,21 @@ export interface Assignment {
   readonly trailer: string;
 }
 
-export interface Entry extends Assignment {
+export interface IniEntry extends IniKeyValueLine {
   /** The index of the entry's first line. */
   readonly start: number;
   /** The index of the line after the entry's last line. */
   readonly end: number;
 }
 
-export interface Section {
+export interface IniSection {
   /** The section name, or null for the lines before the first header. */
   readonly name: string | null;
   /** The index of the first line after the section header. */
   readonly start: number;
-  readonly entries: Entry[];
+  readonly entries: IniEntry[];
   /** Entries that are commented out. */
-  readonly disabled: Entry[];
+  readonly disabled: IniEntry[];
 }
 
 /** Returns the section name if the line is a section header, and undefined otherwise. */
@@ -46,8 +46,8 @@ export const parseSectionHeader = (line: string): string | undefined =>
  * Parses the lines of an INI file. The first section of the result is unnamed and contains the entries before the first
  * header.
  */
-export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly Section[] {
-  const sections: Section[] = [{ name: null, start: 0, entries: [], disabled: [] }];
+export function parseIni(lines: readonly TextLine[], dialect: IniDialect): readonly IniSection[] {
+  const sections: IniSection[] = [{ name: null, start: 0, entries: [], disabled: [] }];
   for (let start = 0, end = 1; start < lines.length; start = end++) {
     const { text } = lines[start]!;
     const { entries, disabled } = sections.at(-1)!;
@@ -70,7 +70,7 @@ export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly
  * Checks whether a line continues the previous value, either after a backslash (systemd, Samba) or by being indented
  * further without being an assignment (`configparser`).
  */
-function isContinuationLine({ indent, separator }: Assignment, previous: string, line: string): boolean {
+function isContinuationLine({ indent, separator }: IniKeyValueLine, previous: string, line: string): boolean {
   if (parseSectionHeader(line) !== undefined) return false;
   const isDeeper = line.search(/\S/) > indent.length;
   const isStatement = /^(?:[#;]|[\w. :*[\]\t-]+(?:=(?!=)|: ))/.test(line.trim());
@@ -78,7 +78,7 @@ function isContinuationLine({ indent, separator }: Assignment, previous: string,
   return isDeeper && !isStatement && separator.trim() !== "";
 }
 
-function parseAssignment(line: string, { delimiter, inlineComments }: Dialect): Assignment {
+function parseAssignment(line: string, { delimiter, inlineComments }: IniDialect): IniKeyValueLine {
   const code = line.slice(0, inlineComments ? findCommentStart(line) : undefined).trimEnd();
   const body = code.trimStart();
   const at = delimiter === " " ? body.search(/\s/) : body.indexOf(delimiter);

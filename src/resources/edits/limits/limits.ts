@@ -25,7 +25,7 @@ import {
   getFileText,
   isPlanRead,
   nameImport,
-  type PathSubject,
+  type PathQueryKey,
   type Plain,
   type Planned,
   parseAccounts,
@@ -50,17 +50,18 @@ interface LimitsFacts extends TextFile {
 
 const limitTypes = ["soft", "hard"] as const;
 
-type Limits = Planned<LimitsSettings>["soft"];
+type PlannedLimitValues = Planned<LimitsSettings>["soft"];
 
 /** Returns the limits keyed by item name, or an empty object if the map is null or unknown. */
-const getKnownLimits = (limits: Limits) => (limits === null || limits instanceof Unknown ? {} : limits);
+const getKnownLimits = (limits: PlannedLimitValues) =>
+  limits === null || limits instanceof Unknown ? {} : limits;
 
 const file = renderedFileHooks({
   render,
   target: ({ name }: { readonly name: string }) => ({ path: limitsPath(name), follow: true }),
 });
 
-const query: FactQuery<LimitsFacts, PathSubject, Planned<LimitsSettings>> = file.read.query;
+const query: FactQuery<LimitsFacts, PathQueryKey, Planned<LimitsSettings>> = file.read.query;
 
 export const limitsKind = defineStep({
   name: "limits",

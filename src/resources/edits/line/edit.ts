@@ -1,10 +1,10 @@
 /** @module Finds, writes and removes a single line in the content of a text file. */
 
 import {
-  type Anchors,
   compileRegexp,
   expandBackreferences,
   findUnmatchedAnchor,
+  type InsertPositionSettings,
   insertionIndex,
   insertLine,
   joinLines,
@@ -15,7 +15,7 @@ import {
 } from "../../framework/index.ts";
 
 /** The settings that determine a line edit. Some values may be unknown during a plan. */
-export type LineEdit = Anchors & {
+export type LineEdit = InsertPositionSettings & {
   readonly line: MaybeUnknown<string | null>;
   readonly regexp: MaybeUnknown<string | null>;
   readonly state: MaybeUnknown<"present" | "absent">;

@@ -7,7 +7,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
 import { maxContentBytes } from "../../framework/paths/file-contents.ts";
-import type { PathSubject } from "../../framework/paths/subject.ts";
+import type { PathQueryKey } from "../../framework/paths/subject.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 
@@ -54,7 +54,7 @@ describe("facts", () => {
     ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
   );
   test.each(shells)("reads regular files and reports other file types with %s", (program, ...args) => {
-    const paths = names.map((name): PathSubject => [join(root, name), true]);
+    const paths = names.map((name): PathQueryKey => [join(root, name), true]);
     const { stdout, stderr } = spawnSync(program!, args, {
       input: lineKind.facts.buildScript(paths).text,
       maxBuffer: 2 * maxContentBytes,

@@ -20,13 +20,13 @@ import { type LineEdit, wouldChange } from "./edit.ts";
 
 const editSettings = ["line", "regexp", "state", "backrefs"] as const;
 
-type EditSetting = (typeof editSettings)[number];
+type LineEditSettingName = (typeof editSettings)[number];
 
 /**
  * Describes how a line step uses its file, so that conflicts with other steps on the same path can be detected. With
  * `state = "absent"`, the file does not have to exist.
  */
-const describeOccupiedFile: Occupies<EditSetting | "follow"> = (known) => {
+const describeOccupiedFile: Occupies<LineEditSettingName | "follow"> = (known) => {
   const edits = createChangeTest(known);
   const fileType = known("state") === "absent" ? "nothing" : "file";
   return { fileType, followsLinks: known("follow") === true, ...(edits && { edits }) };
@@ -36,7 +36,7 @@ const describeOccupiedFile: Occupies<EditSetting | "follow"> = (known) => {
  * Returns a function that checks whether the step would change a given file content, or undefined if a setting is
  * unknown or invalid.
  */
-function createChangeTest(known: SettingReader<EditSetting>): Occupant["edits"] {
+function createChangeTest(known: SettingReader<LineEditSettingName>): Occupant["edits"] {
   const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
   if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))

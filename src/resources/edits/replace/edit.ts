@@ -10,7 +10,7 @@ import {
 } from "../../framework/index.ts";
 
 /** The settings that determine the edit. */
-export type Replacement = {
+export type RegexReplacementSettings = {
   readonly regexp: string;
   readonly replacement: string;
   readonly after: string | null;
@@ -22,8 +22,8 @@ export type Replacement = {
  * just imported and has no `replacement` yet.
  */
 export function getKnownReplacement(
-  settings: { readonly [K in keyof Replacement]: Plain | undefined },
-): Replacement | undefined {
+  settings: { readonly [K in keyof RegexReplacementSettings]: Plain | undefined },
+): RegexReplacementSettings | undefined {
   const { regexp, replacement, after, before } = settings;
   const isBound = (value: Plain | undefined) => value === null || typeof value === "string";
   return typeof regexp === "string" && typeof replacement === "string" && isBound(after) && isBound(before)
@@ -40,7 +40,7 @@ const compileMultiline = (source: string) => compileRegexp(`(?m)${source}`);
  */
 function findSearchRange(
   text: string,
-  { after, before }: Replacement,
+  { after, before }: RegexReplacementSettings,
 ): readonly [start: number, end: number] | undefined {
   const [opening] = after !== null ? compileMultiline(after).matches(text) : [{ end: 0 }];
   if (opening === undefined) return undefined;
@@ -57,7 +57,7 @@ export interface ReplaceResult {
 }
 
 /** Replaces every match in the search range and counts the matches. The original line endings are preserved. */
-export function replaceAll(original: string, settings: Replacement): ReplaceResult {
+export function replaceAll(original: string, settings: RegexReplacementSettings): ReplaceResult {
   const [text, restore] = normalizeLineEndings(original);
   const bounds = findSearchRange(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };
@@ -78,7 +78,7 @@ export function replaceAll(original: string, settings: Replacement): ReplaceResu
  *
  * @throws EditError if a second run would change the result again
  */
-export function replaceIdempotently(original: string, settings: Replacement): string {
+export function replaceIdempotently(original: string, settings: RegexReplacementSettings): string {
   const { text } = replaceAll(original, settings);
   if (replaceAll(text, settings).changes === 0) return text;
   throw new EditError(

@@ -39,7 +39,12 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { warnAboutRemovedLines } from "../line/check-edit.ts";
-import { getKnownReplacement, type Replacement, replaceAll, replaceIdempotently } from "./edit.ts";
+import {
+  getKnownReplacement,
+  type RegexReplacementSettings,
+  replaceAll,
+  replaceIdempotently,
+} from "./edit.ts";
 import { editSettings, type ReplaceSettings, replaceSettings } from "./schema.ts";
 
 export const replaceKind = defineStep({
@@ -106,7 +111,10 @@ function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): read
   ];
 }
 
-function replaceInFile(desired: Replacement & WriteSettings, facts: TextFile): readonly Operation[] {
+function replaceInFile(
+  desired: RegexReplacementSettings & WriteSettings,
+  facts: TextFile,
+): readonly Operation[] {
   const { content } = facts;
   if (content === undefined)
     return [refuseEdit(desired.path, new EditError("does not exist. Create it in an earlier step"))];

@@ -9,7 +9,7 @@ import { EditError, type Plain } from "../../framework/index.ts";
 export type KeyPath = readonly string[];
 
 /** A parsed document with LF line endings. Each edit method returns the complete new text. */
-export interface Document {
+export interface EditableDocument {
   /** The data in the document. It is an empty object if the document contains no data. */
   readonly value: Plain;
   /** Replaces the value at `key`, which must exist. */
@@ -28,15 +28,15 @@ export interface Document {
  *
  * @throws EditError if the text has a syntax error
  */
-export type DocumentParser = (text: string) => Document;
+export type DocumentParser = (text: string) => EditableDocument;
 
 /** A range of text, given as offsets in UTF-16 code units. `end` is exclusive. */
-export interface Span {
+export interface TextSpan {
   readonly start: number;
   readonly end: number;
 }
 
-export const splice = (text: string, { start, end }: Span, inserted: string): string =>
+export const splice = (text: string, { start, end }: TextSpan, inserted: string): string =>
   text.slice(0, start) + inserted + text.slice(end);
 
 export const insertAt = (text: string, at: number, inserted: string): string =>
@@ -60,7 +60,7 @@ export const getIndentAt = (text: string, at: number): string =>
 export const indentContinuationLines = (text: string, indent: string): string =>
   text.replace(/\n(?=[^\n])/g, `\n${indent}`);
 
-export const removeLines = (text: string, { start, end }: Span): string =>
+export const removeLines = (text: string, { start, end }: TextSpan): string =>
   splice(text, { start: lineStart(text, start), end: lineEnd(text, end) + 1 }, "");
 
 export const appendLines = (text: string, lines: string): string =>

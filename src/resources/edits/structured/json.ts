@@ -4,16 +4,16 @@
  */
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
 import { isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type BracedSpan, removeMember } from "./braces.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   type DocumentParser,
   getIndentAt,
   indentContinuationLines,
   type KeyPath,
   nestValue,
-  type Span,
   splice,
   syntaxError,
+  type TextSpan,
   toPlainNumber,
 } from "./format.ts";
 
@@ -73,8 +73,8 @@ function parseSyntaxTree(text: string): ValueNode {
   }
 }
 
-const getSpan = ({ loc }: Node): Span => ({ start: loc.start.offset, end: loc.end.offset });
-const getBracedSpan = (object: ObjectNode): BracedSpan => ({
+const getSpan = ({ loc }: Node): TextSpan => ({ start: loc.start.offset, end: loc.end.offset });
+const getBracedSpan = (object: ObjectNode): InlineObjectSpan => ({
   ...getSpan(object),
   members: object.members.map(getSpan),
 });

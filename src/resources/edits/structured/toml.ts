@@ -1,7 +1,7 @@
 /** @module Parses TOML 1.1 and writes edits in TOML 1.0 syntax. Dates and times are represented as strings. */
 import type { AST } from "toml-eslint-parser";
 import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type BracedSpan, removeMember } from "./braces.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
   type DocumentParser,
@@ -10,18 +10,18 @@ import {
   type KeyPath,
   lineEnd,
   removeLines,
-  type Span,
   splice,
   syntaxError,
+  type TextSpan,
   toPlainNumber,
 } from "./format.ts";
 
-type Table = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
+type TomlTableNode = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
 
 /** A table or value together with its full key path. Numbers in `path` are array indexes. */
-interface TomlItem {
+interface TomlNodeWithPath {
   readonly path: readonly (string | number)[];
-  readonly node: Table | AST.TOMLContentNode;
+  readonly node: TomlTableNode | AST.TOMLContentNode;
 }
 
 export const parseToml: DocumentParser = (text) => {
@@ -51,16 +51,19 @@ function parseSyntaxTree(text: string): AST.TOMLTopLevelTable {
 
 const getKeyNames = ({ key }: AST.TOMLKeyValue): KeyPath =>
   key.keys.map((part) => (part.type === "TOMLBare" ? part.name : part.value));
-const getSpan = ({ range: [start, end] }: AST.TOMLNode): Span => ({ start, end });
-const getBracedSpan = (table: AST.TOMLInlineTable): BracedSpan => ({
+const getSpan = ({ range: [start, end] }: AST.TOMLNode): TextSpan => ({ start, end });
+const getBracedSpan = (table: AST.TOMLInlineTable): InlineObjectSpan => ({
   ...getSpan(table),
   members: table.body.map(getSpan),
 });
-const startsWith = (path: TomlItem["path"], prefix: TomlItem["path"]): boolean =>
+const startsWith = (path: TomlNodeWithPath["path"], prefix: TomlNodeWithPath["path"]): boolean =>
   prefix.length <= path.length && prefix.every((name, i) => String(name) === String(path[i]));
 
 /** Returns a node and all of its descendants, in document order. */
-function flattenItems(node: TomlItem["node"], path: TomlItem["path"]): readonly TomlItem[] {
+function flattenItems(
+  node: TomlNodeWithPath["node"],
+  path: TomlNodeWithPath["path"],
+): readonly TomlNodeWithPath[] {
   if (node.type === "TOMLValue") return [{ path, node }];
   const below =
     node.type === "TOMLArray"
@@ -78,7 +81,7 @@ function flattenItems(node: TomlItem["node"], path: TomlItem["path"]): readonly 
  *
  * @param items the items whose paths share the same first `depth` elements
  */
-function toPlain(items: readonly TomlItem[], depth: number): Plain {
+function toPlain(items: readonly TomlNodeWithPath[], depth: number): Plain {
   const own = items.find(({ path }) => path.length === depth)?.node;
   if (own?.type === "TOMLValue") return toScalar(own);
   const below = items.filter(({ path }) => path.length > depth);
@@ -99,11 +102,11 @@ function toScalar(node: AST.TOMLValue): Plain {
  * Inserts a value into the innermost table that is explicitly defined. If that would require a dotted key, a new table
  * header is added instead where TOML allows it.
  */
-function insert(text: string, items: readonly TomlItem[], key: KeyPath, value: Plain): string {
+function insert(text: string, items: readonly TomlNodeWithPath[], key: KeyPath, value: Plain): string {
   const { path, node } = items
     .filter((item) => "body" in item.node && startsWith(key, item.path))
     .reduce((outer, inner) => (inner.path.length > outer.path.length ? inner : outer));
-  const table = node as Table;
+  const table = node as TomlTableNode;
   const rest = key.slice(path.length);
   if (table.type === "TOMLInlineTable") return addMember(text, getBracedSpan(table), printPair(rest, value));
   const pairs = [...table.body].filter((one) => one.type === "TOMLKeyValue");
@@ -146,7 +149,7 @@ function removeOne(text: string, key: KeyPath): string | undefined {
  * Serialises a value with the TOML type of the value that it replaces. Configurations have no dates and only one number
  * type, but programs that read TOML are strict about types.
  */
-function printWithSameType(old: TomlItem["node"], value: Plain): string {
+function printWithSameType(old: TomlNodeWithPath["node"], value: Plain): string {
   if (old.type !== "TOMLValue") return print(value);
   if (old.kind === "float" && Number.isInteger(value)) return `${value}.0`;
   const isDate = typeof value === "string" && /^(\d{4}-\d\d-\d\d|\d\d:\d\d)[\d:.TZ +-]*$/.test(value);

@@ -4,7 +4,7 @@
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
-import { addMember, type BracedSpan, removeMember } from "./braces.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
   type DocumentParser,
@@ -15,16 +15,16 @@ import {
   lineStart,
   nestValue,
   removeLines,
-  type Span,
   splice,
   syntaxError,
+  type TextSpan,
   toPlainNumber,
 } from "./format.ts";
 
 /** Loads the YAML library lazily, so that runs without a YAML step do not pay for it. */
 const loadYaml = (): typeof import("yaml") => require("yaml");
 
-type Member = Pair<ParsedNode, ParsedNode | null>;
+type YamlMappingPair = Pair<ParsedNode, ParsedNode | null>;
 
 export const parseYaml: DocumentParser = (text) => {
   const { root, value } = parseSyntaxTree(text);
@@ -83,14 +83,14 @@ function isList(node: ParsedNode | null): node is YAMLSeq.Parsed {
   );
 }
 
-const findMember = (map: YAMLMap.Parsed, name: string): Member | undefined =>
+const findMember = (map: YAMLMap.Parsed, name: string): YamlMappingPair | undefined =>
   map.items.find(({ key }) => loadYaml().isScalar(key) && String(key.value) === name);
 
 const getChild = (node: ParsedNode | null, name: string): ParsedNode | null =>
   isList(node) ? (node.items[Number(name)] as ParsedNode) : (findMember(asMap(node), name)?.value ?? null);
 
 /** Returns the span of a node, excluding the trailing comments and whitespace that the parser includes in its range. */
-function getSpan(text: string, node: ParsedNode | Member): Span {
+function getSpan(text: string, node: ParsedNode | YamlMappingPair): TextSpan {
   if (loadYaml().isPair(node))
     return { start: node.key.range[0], end: getSpan(text, node.value ?? node.key).end };
   const [start, end] = node.range;
@@ -100,7 +100,7 @@ function getSpan(text: string, node: ParsedNode | Member): Span {
   return { start, end: last };
 }
 
-const getBracedSpan = (text: string, map: YAMLMap.Parsed): BracedSpan => ({
+const getBracedSpan = (text: string, map: YAMLMap.Parsed): InlineObjectSpan => ({
   ...getSpan(text, map),
   members: map.items.map((member) => getSpan(text, member)),
 });
@@ -133,7 +133,7 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
 }
 
 /** Replaces a key-value pair in a YAML block mapping, preserving any comment on the key's line. */
-function rewriteMember(text: string, member: Member, written: string): string {
+function rewriteMember(text: string, member: YamlMappingPair, written: string): string {
   const { start, end } = getSpan(text, member);
   const firstEnd = lineEnd(text, start);
   const comment =

@@ -30,7 +30,7 @@ import {
   reportReadFailure,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { describeEntry, type LinkFacts, type LinkSubject, linkQuery } from "../link/facts.ts";
+import { describeEntry, type LinkFacts, type LinkQueryKey, linkQuery } from "../link/facts.ts";
 
 type AbsentSettings = typeof absentSettings;
 
@@ -55,13 +55,13 @@ const absentSettings = {
 };
 
 /** The file system entry at the path, or null if the path does not exist. */
-type Entry = LinkFacts | null;
+type ExistingPathEntry = LinkFacts | null;
 
 /**
  * The query that checks whether a file, directory or link exists at the path. A missing path is returned as null
  * instead of as a deleted resource, because it is the desired state of this step.
  */
-const entryQuery: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
+const entryQuery: FactQuery<ExistingPathEntry, LinkQueryKey, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
   buildScript: linkQuery.buildScript,
   parse: (...args) =>
@@ -118,7 +118,7 @@ export const absentKind = defineStep({
  */
 const willBeDeleted = (
   { exists }: Pick<Config<AbsentSettings>, "exists">,
-  entry: Entry,
+  entry: ExistingPathEntry,
 ): entry is LinkFacts => entry !== null && exists !== true;
 
 const notEmptyError = persistentErrorAt(

@@ -257,7 +257,7 @@ function warnAboutEntries(
   ];
 }
 
-type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "managed" | "extra"> & {
+type PurgeDisplaySettings = Pick<Displayed<DirectorySettings>, "path" | "keep" | "managed" | "extra"> & {
   readonly exclude?: Displayed<DirectorySettings>["keep"];
 };
 
@@ -266,7 +266,10 @@ type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "mana
  * the file names. Returns no lines if the names are sensitive, or if the list is stale because a setting such as `keep`
  * has changed.
  */
-export function describePurgedEntries(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
+export function describePurgedEntries(
+  before: PurgeDisplaySettings,
+  after: PurgeDisplaySettings,
+): readonly PlanDetail[] {
   const isEdited = (["path", "keep", "exclude", "managed"] as const).some(
     (name) => String(before[name]) !== String(after[name]),
   );

@@ -30,7 +30,7 @@ import {
   observeMetadata,
   type PartialValues,
   type PathFacts,
-  type PathSubject,
+  type PathQueryKey,
   type PlanContext,
   type Planned,
   type Problems,
@@ -76,7 +76,7 @@ import { type DirectorySettings, directorySettings } from "./schema.ts";
 
 type DirectoryFacts = (PathFacts & DirectoryContents) | DanglingLink;
 
-const directoryQuery: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySettings>> = {
+const directoryQuery: FactQuery<DirectoryFacts, PathQueryKey, Planned<DirectorySettings>> = {
   subject: pathSubject,
   split: useSharedQuery(pathsQuery),
   buildScript: (paths) => buildPathsScript(paths, false),

@@ -18,7 +18,7 @@ import { quote } from "../../../host/shell/script.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
 import { parseNames, warnAboutPurge } from "./contents.ts";
 import { findExtraEntries, removeExtraEntries } from "./purge.ts";
-import type { SearchSettings } from "./search.ts";
+import type { DirectorySearchSettings } from "./search.ts";
 
 let root: string;
 let tree: string;
@@ -44,7 +44,7 @@ const listTree = (directory = ""): readonly string[] =>
       return [name, ...(entry.isDirectory() ? listTree(name) : [])];
     })
     .sort();
-const purgeSettings = (settings: Partial<SearchSettings> = {}) => ({
+const purgeSettings = (settings: Partial<DirectorySearchSettings> = {}) => ({
   path: tree,
   purge: true,
   managed: null,
@@ -79,7 +79,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     return stdout;
   };
   /** Runs a purge, and returns the extra entries that were found and the entries that remain. */
-  const purge = (settings: Partial<SearchSettings> = {}) => {
+  const purge = (settings: Partial<DirectorySearchSettings> = {}) => {
     const extra = parseNames(run(findExtraEntries(purgeSettings(settings)).text));
     run(removeExtraEntries(purgeSettings(settings)).text);
     expect(parseNames(run(findExtraEntries(purgeSettings(settings)).text))).toEqual([]);

@@ -14,13 +14,13 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { buildSearchScript, type SearchSettings } from "./search.ts";
+import { buildSearchScript, type DirectorySearchSettings } from "./search.ts";
 
 /**
  * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and
  * ends with a NUL byte.
  */
-export const findExtraEntries = (settings: SearchSettings): Script =>
+export const findExtraEntries = (settings: DirectorySearchSettings): Script =>
   buildSearchScript(
     settings,
     "purge",
@@ -40,7 +40,7 @@ find . -mindepth 1 -xdev -print0
  * full path and would follow a link that replaces a directory during the search. With implementations other than GNU
  * and BSD, the script therefore runs rm and rmdir inside each directory.
  */
-export const removeExtraEntries = (settings: SearchSettings): Script =>
+export const removeExtraEntries = (settings: DirectorySearchSettings): Script =>
   buildSearchScript(
     settings,
     "purge",

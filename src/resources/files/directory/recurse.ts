@@ -20,7 +20,7 @@ import {
   temporaryNamePattern,
 } from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
-import { buildSearchScript, type SearchSettings } from "./search.ts";
+import { buildSearchScript, type DirectorySearchSettings } from "./search.ts";
 
 /** The names of the settings that `recurse` applies to the contents of a directory. */
 export const recursiveSettings = ["owner", "group", "mode"] as const;
@@ -29,17 +29,17 @@ export const recursiveSettings = ["owner", "group", "mode"] as const;
  * The owner, group and mode that `recurse` applies to a directory's contents. Only explicitly configured values are
  * set. Values that were merely read from the directory are not propagated.
  */
-interface RecursiveMetadata {
+interface RecursiveOwnerAndMode {
   readonly owner: string | undefined;
   readonly group: string | undefined;
   readonly mode: number | undefined;
 }
 
 /** The settings that the scripts for `recurse` depend on. */
-export type RecursionSettings = SearchSettings &
+export type RecursionSettings = DirectorySearchSettings &
   Pick<Planned<DirectorySettings>, (typeof recursiveSettings)[number] | "hands_on">;
 
-function selectMetadata(settings: RecursionSettings): RecursiveMetadata {
+function selectMetadata(settings: RecursionSettings): RecursiveOwnerAndMode {
   const [owner, group, mode] = recursiveSettings.map((name) =>
     definiteValue(settings.hands_on)?.includes(name) ? definiteValue(settings[name]) : undefined,
   );
@@ -59,7 +59,7 @@ const deriveFileModes = (mode: number) => ({
 });
 
 /** Returns find(1) tests, each of which matches entries whose owner, group or mode differs from the desired one. */
-function buildDifferenceTests({ owner, group, mode }: RecursiveMetadata): readonly Script[] {
+function buildDifferenceTests({ owner, group, mode }: RecursiveOwnerAndMode): readonly Script[] {
   const ownerTests = [
     ...(owner === undefined ? [] : [script`! -user ${owner}`]),
     ...(group === undefined ? [] : [script`! -group ${group}`]),
@@ -81,7 +81,7 @@ const anyOf = (tests: readonly Script[]): Script =>
  * separate passes, the ownership safety check could reject the chmod after the chown. chown runs first, and only if
  * needed, because it clears set-ID bits and file capabilities.
  */
-function defineChangeFunction(metadata: RecursiveMetadata): Script {
+function defineChangeFunction(metadata: RecursiveOwnerAndMode): Script {
   const { owner, group, mode } = metadata;
   const chown = script`${raw(owner === undefined ? "chgrp" : "chown")} -h -- ${[owner, group].filter((one) => one !== undefined).join(":")}`;
   const setsOwnership = owner !== undefined || group !== undefined;

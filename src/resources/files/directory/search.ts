@@ -23,17 +23,17 @@ import {
 } from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
-import { excludeManagedPaths, type SearchPurpose } from "./spared-paths.ts";
+import { type DirectorySearchPurpose, excludeManagedPaths } from "./spared-paths.ts";
 
 /** The settings that identify a directory and the entries to skip in it. A `tree` step has no `keep` setting. */
-export type SearchSettings = PathSettings &
+export type DirectorySearchSettings = PathSettings &
   Pick<Planned<DirectorySettings>, "managed"> &
   Partial<Pick<Planned<DirectorySettings>, "keep">>;
 
 /** Returns a script that enters the directory and runs `body` with the find(1) exclusion tests in `$@`. */
 export function buildSearchScript(
-  settings: SearchSettings,
-  searchPurpose: SearchPurpose,
+  settings: DirectorySearchSettings,
+  searchPurpose: DirectorySearchPurpose,
   body: Script,
 ): Script {
   const { path, managed, keep } = settings;

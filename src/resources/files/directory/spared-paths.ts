@@ -11,7 +11,7 @@ import { groupBy, lines, raw, removeExtraSlashes, type Script, script } from "..
 import locateLibrary from "./spared-paths.sh";
 
 /** The setting for which a directory is searched. */
-export type SearchPurpose = "purge" | "recurse";
+export type DirectorySearchPurpose = "purge" | "recurse";
 
 /**
  * Returns a script that appends find(1) tests for the managed paths to `$@`. `$d` must be the real path of the working
@@ -24,7 +24,7 @@ export type SearchPurpose = "purge" | "recurse";
 export const excludeManagedPaths = (
   paths: readonly string[],
   filled: readonly string[],
-  purpose: SearchPurpose,
+  purpose: DirectorySearchPurpose,
 ): Script =>
   paths.length === 0
     ? raw("")
@@ -55,7 +55,7 @@ const splitPath = (path: string): readonly [whole: string, directory: string, na
 /** Returns a script that adds the exclusion tests for the managed paths that share one parent directory. */
 const excludeInDirectory = (
   [directory, paths]: readonly [string, readonly ReturnType<typeof splitPath>[]],
-  purpose: SearchPurpose,
+  purpose: DirectorySearchPurpose,
 ): Script => script`if c3x_locate ${directory} ''; then
   m=\${m%/}
   set -- "$@" ${raw(paths.map(([, , name]) => excludeName(name)).join(" "))}
@@ -76,7 +76,7 @@ done`);
  */
 const excludeLinkTargets = (
   paths: readonly string[],
-  purpose: SearchPurpose,
+  purpose: DirectorySearchPurpose,
 ): Script => script`for i in ${paths}; do
   # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -L "$i" ] && i=$(readlink -f "$i" && echo .) || continue

@@ -92,7 +92,7 @@ function getInlineContent(
   return text === undefined ? undefined : Buffer.from(text, "utf8");
 }
 
-interface ContentRequest {
+interface FileContentRequest {
   readonly planned: Planned<FileSettings>;
   readonly localFiles: LocalFiles;
 }
@@ -104,7 +104,7 @@ interface ContentRequest {
 export function listFileRequirements({
   planned,
   localFiles,
-}: ContentRequest): readonly Requirement<FileFacts>[] {
+}: FileContentRequest): readonly Requirement<FileFacts>[] {
   const owners = requireOwnerAndGroup(planned);
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
   if (bytes <= spaceCheckThreshold) return owners;
@@ -140,7 +140,7 @@ export function compareContents({
   planned,
   facts,
   localFiles,
-}: ContentRequest & { readonly facts: FileFacts }): ContentChange | undefined {
+}: FileContentRequest & { readonly facts: FileFacts }): ContentChange | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount, mode } = facts;
   const sourcePath = definiteValue(planned.source);

@@ -22,10 +22,10 @@ import {
 /** The settings that provide the content of a file. Exactly one of them is required. */
 export const contentSettings = ["content", "content_base64", "source", "secret_content"] as const;
 
-type ContentSetting = (typeof contentSettings)[number];
+type ContentSettingName = (typeof contentSettings)[number];
 
 /** Returns the content that the step enforces, or undefined if the content is externally managed or its setting is unknown. */
-function getEnforcedContent(known: SettingReader<ContentSetting | "drift">): Occupant["whole"] {
+function getEnforcedContent(known: SettingReader<ContentSettingName | "drift">): Occupant["whole"] {
   const [drift, content, base64] = [known("drift"), known("content"), known("content_base64")];
   const { mode, ignore } = isPlainObject(drift) ? drift : { mode: null, ignore: null };
   const mayBeIgnored =
@@ -42,7 +42,7 @@ function getEnforcedContent(known: SettingReader<ContentSetting | "drift">): Occ
 export type FileSettings = typeof fileSettings;
 
 export const fileSettings = {
-  path: absolutePath<ContentSetting | "drift" | "follow">((known) => {
+  path: absolutePath<ContentSettingName | "drift" | "follow">((known) => {
     const whole = getEnforcedContent(known);
     return { fileType: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
   }),

@@ -15,7 +15,7 @@ import {
   lines,
   maxContentsResponseBytes,
   normalizeSlashes,
-  type PathSubject,
+  type PathQueryKey,
   type Planned,
   parseContents,
   parseFailureCause,
@@ -41,13 +41,13 @@ export interface FragmentFacts extends TextFile {
   readonly cause?: FailureCause | undefined;
 }
 
-export type FragmentSubject = readonly [file: PathSubject, directory: string | null, pattern: string];
+export type FragmentQueryKey = readonly [file: PathQueryKey, directory: string | null, pattern: string];
 
 const backupFilePattern = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
 
 export const fragmentsQuery = defineTextQuery<
   FragmentFacts,
-  FragmentSubject,
+  FragmentQueryKey,
   string,
   Planned<FragmentsSettings>
 >({
@@ -92,7 +92,7 @@ export const fragmentsQuery = defineTextQuery<
  * Returns the paths of the fragment files to read. Symbolic links, as in `sites-enabled`, are followed if only root or
  * the effective user could have created them.
  */
-const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
+const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathQueryKey => [path, true]);
 
 /**
  * The exit status of the follow-up query if an untrusted user can modify the parts. The output then contains the

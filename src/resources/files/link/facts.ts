@@ -56,11 +56,11 @@ export function describeEntry(facts: LinkFacts): string {
 }
 
 /** The path of a link and, for a hard link, its target. The target is an empty string for a symbolic link. */
-export type LinkSubject = readonly [path: string, target: string];
+export type LinkQueryKey = readonly [path: string, target: string];
 
 /** Groups the indexes of the links by parent directory. */
 const groupByDirectory = (
-  links: readonly LinkSubject[],
+  links: readonly LinkQueryKey[],
 ): readonly (readonly [directory: string, at: readonly number[]])[] =>
   [...groupBy(links.keys(), (i) => splitPath(links[i]![0])[0])].map(([directory, at]) => [
     directory,
@@ -75,7 +75,7 @@ function splitPath(path: string): readonly [directory: string, name: string] {
 
 export const linkQuery: FactQuery<
   LinkFacts,
-  LinkSubject,
+  LinkQueryKey,
   Pick<Planned<LinkSettings>, "path" | "kind" | "target">
 > = {
   subject: ({ path, kind, target }) => [path, kind === "hard" ? (definiteValue(target) ?? "") : ""],

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
-import { type LinkFacts, type LinkSubject, linkQuery } from "./facts.ts";
+import { type LinkFacts, type LinkQueryKey, linkQuery } from "./facts.ts";
 import { linkKind } from "./link.ts";
 
 const roots: string[] = [];
@@ -117,7 +117,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       force: null,
     });
     const found = (object: ReturnType<typeof desired>) =>
-      readLinks([linkKind.facts.subject(object) as LinkSubject])[0]!;
+      readLinks([linkKind.facts.subject(object) as LinkQueryKey])[0]!;
     const applyHardLink = (object: ReturnType<typeof desired>, prior?: ReturnType<typeof desired>) => {
       const [operation, ...more] = linkKind.operate(object, found(object), prior);
       expect([operation?.do, more]).toEqual(["script", []]);

@@ -19,7 +19,7 @@ import {
   observeMetadata,
   type PartialValues,
   type PathFacts,
-  type PathSubject,
+  type PathQueryKey,
   type Planned,
   parsePaths,
   pathId,
@@ -43,7 +43,7 @@ interface PermissionFacts {
  * The query for the metadata of a path. The shared path query is not used because it hashes each file, which could be a
  * large log or database here.
  */
-const permissionsQuery: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
+const permissionsQuery: FactQuery<PermissionFacts, PathQueryKey, Planned<PermissionsSettings>> = {
   subject: ({ path }) => [path, true],
   buildScript: (paths) => buildPathsScript(paths, false),
   parse: (stdout, paths) => parsePaths(stdout, paths, false).map(toPermissionFacts),

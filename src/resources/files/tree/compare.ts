@@ -14,11 +14,11 @@ import {
   type ReadRequest,
 } from "../../framework/index.ts";
 import { quoteIfNeeded, sortAndTruncateNames } from "../directory/contents.ts";
-import type { EntryFacts, TreeFacts } from "./facts.ts";
+import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
 import { getStoredEntries, parseManifest, type TreeEntry } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
-export const getEntryType = ({ link, kind }: EntryFacts): TreeEntry["type"] => (link ? "link" : kind);
+export const getEntryType = ({ link, kind }: TreeEntryFacts): TreeEntry["type"] => (link ? "link" : kind);
 
 export const createTreeExcludeMatcher = ({
   exclude,
@@ -31,7 +31,7 @@ export const createTreeExcludeMatcher = ({
  */
 export function describeEntryDrift(
   entry: TreeEntry,
-  found: EntryFacts,
+  found: TreeEntryFacts,
   tree: Planned<TreeSettings>,
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";

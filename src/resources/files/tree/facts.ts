@@ -42,14 +42,14 @@ import treeLibrary from "./facts.sh";
 import { listParents, parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
-export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
+export interface TreeEntryFacts extends Omit<PathFacts, "size" | "names"> {
   /** Whether the entry is a symbolic link that points to the desired target. */
   readonly hasDesiredTarget: boolean;
 }
 
 export interface TreeFacts extends ResolvedDirectory {
   /** The existing entries, keyed by relative path. Entries whose parent is not a real directory are omitted. */
-  readonly entries: ReadonlyMap<string, EntryFacts>;
+  readonly entries: ReadonlyMap<string, TreeEntryFacts>;
   /**
    * The owner of the tree's root directory. It is only set if another user may have created that directory in advance.
    */
@@ -61,9 +61,9 @@ export interface TreeFacts extends ResolvedDirectory {
   readonly leaves?: readonly Buffer[];
 }
 
-export type TreeSubject = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
+export type TreeQueryKey = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
 
-export const treeQuery: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>> = {
+export const treeQuery: FactQuery<TreeFacts, TreeQueryKey, Planned<TreeSettings>> = {
   subject: (settings) => [
     normalizeSlashes(settings.path),
     shouldFollowLink(settings),
@@ -84,7 +84,7 @@ ${printUntrustedOwner}
 }
 ${raw(treeLibrary)}`;
 
-function buildTreeScript([path, follow, files]: TreeSubject): Script {
+function buildTreeScript([path, follow, files]: TreeQueryKey): Script {
   const entries = [...parseManifest({ files })];
   return script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}
@@ -108,7 +108,7 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
       hash,
     ]),
   );
-  const entries = new Map<string, EntryFacts>();
+  const entries = new Map<string, TreeEntryFacts>();
   for (const match of matching(/^entry:(\w+):(\d+):(\d+):([^:]*):([^:]*):\.\/(.*)$/s)) {
     const [, hex = "", uid, gid, owner = "", group = "", name = ""] = match;
     const [parent] = listParents(name);

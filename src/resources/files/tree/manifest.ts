@@ -33,17 +33,17 @@ function parseEntry(text: string): TreeEntry {
   return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
 }
 
-type WithFiles = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
+type TreeFilesAttribute = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 
 /**
  * Returns the unparsed entries of `files`, with each directory before its contents. The map is empty if `files` is
  * unknown.
  */
-export const getStoredEntries = ({ files }: WithFiles): ReadonlyMap<string, string> =>
+export const getStoredEntries = ({ files }: TreeFilesAttribute): ReadonlyMap<string, string> =>
   new Map(knownEntries(files));
 
 /** Returns the parsed entries of `files`, keyed by relative path. */
-export const parseManifest = (tree: WithFiles): ReadonlyMap<string, TreeEntry> =>
+export const parseManifest = (tree: TreeFilesAttribute): ReadonlyMap<string, TreeEntry> =>
   new Map([...getStoredEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
 
 /** Returns the parent directories of a relative path, starting with the innermost. */

@@ -35,20 +35,20 @@ import { createDirectory, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
 import { buildSearchScript } from "../directory/search.ts";
 import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
-import type { EntryFacts, TreeFacts } from "./facts.ts";
+import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
 import { listParents, parseManifest, type TreeEntry } from "./manifest.ts";
 import removeLeaves from "./remove-leaves.sh";
 import type { TreeSettings } from "./schema.ts";
 
-type Entries = readonly (readonly [name: string, entry: TreeEntry])[];
+type TreeEntryList = readonly (readonly [name: string, entry: TreeEntry])[];
 
 /**
  * The settings of a `tree` step. Values may be unknown, because the operations are also built during the plan to detect
  * errors early.
  */
-type Tree = Planned<TreeSettings>;
+type PlannedTreeSettings = Planned<TreeSettings>;
 
-const getRootPath = ({ path }: Tree): string => normalizeSlashes(path);
+const getRootPath = ({ path }: PlannedTreeSettings): string => normalizeSlashes(path);
 
 const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
@@ -58,7 +58,7 @@ const refuse = (problem: string, cause?: FailureCause): Refusal => ({
 });
 
 /** Returns the error for a tree that could not be read. */
-export const refuseUnreadable = (tree: Tree, why: string, cause?: FailureCause): Refusal =>
+export const refuseUnreadable = (tree: PlannedTreeSettings, why: string, cause?: FailureCause): Refusal =>
   refuse(`${getRootPath(tree)} ${why}`, cause);
 
 /**
@@ -66,7 +66,7 @@ export const refuseUnreadable = (tree: Tree, why: string, cause?: FailureCause):
  * the update.
  */
 export function updateTree(
-  tree: Tree,
+  tree: PlannedTreeSettings,
   facts: TreeFacts | null,
   prior: Stored<TreeSettings> | undefined,
 ): readonly Operation[] {
@@ -112,7 +112,7 @@ export function updateTree(
  * Returns the operations that write all entries that differ. Files are written after all directories, so the file
  * writes are independent of each other.
  */
-function writeEntries(tree: Tree, existing: TreeFacts["entries"]): readonly Operation[] {
+function writeEntries(tree: PlannedTreeSettings, existing: TreeFacts["entries"]): readonly Operation[] {
   const all = [...parseManifest(tree)].flatMap(([name, entry]) =>
     writeEntry(tree, name, entry, existing.get(name)),
   );
@@ -123,10 +123,10 @@ function writeEntries(tree: Tree, existing: TreeFacts["entries"]): readonly Oper
 }
 
 function writeEntry(
-  tree: Tree,
+  tree: PlannedTreeSettings,
   name: string,
   entry: TreeEntry,
-  found: EntryFacts | undefined,
+  found: TreeEntryFacts | undefined,
 ): readonly Operation[] {
   if (entry.type === "other") return [];
   const path = `${getRootPath(tree)}/${name}`;
@@ -170,7 +170,7 @@ ${lines(innermostFirst.map((name) => script`printf ${`./${octal(name)}\\000`}`))
 } | ${forEachEntry(raw(removeLeaves))}`;
 }
 
-function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
+function removeEntries(tree: PlannedTreeSettings, entries: TreeEntryList): readonly Operation[] {
   if (entries.length === 0) return [];
   const remove = lines([
     enterDirectory(getRootPath(tree), shouldFollowLink(tree)),
@@ -187,7 +187,7 @@ function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
 }
 
 /** Returns the operation that removes unmanaged entries and the unmanaged directories that become empty. */
-function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
+function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
   const wanted = parseManifest(tree);
   const managed = new Set(knownStrings(tree.managed).map(removeExtraSlashes));

@@ -8,11 +8,11 @@ import {
   buildPathsScript,
   type DanglingLink,
   type PathFacts,
-  type PathResults,
+  type PathQueryResults,
   takePaths,
 } from "./path-facts.ts";
 import { chunkPaths, encodeSubject } from "./path-survey.ts";
-import type { PathSubject } from "./subject.ts";
+import type { PathQueryKey } from "./subject.ts";
 
 export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
 
@@ -27,7 +27,7 @@ export const maxContentsResponseBytes = (files: number): number =>
 const maxMetadataBytes = 64 * 1024;
 
 /** Returns a script that prints the metadata and contents of files for {@link parseContents}. */
-export const buildContentsScript = (subjects: readonly PathSubject[]): Script =>
+export const buildContentsScript = (subjects: readonly PathQueryKey[]): Script =>
   tidy(
     lines([
       buildPathsScript(subjects, true),
@@ -45,7 +45,7 @@ export const buildContentsScript = (subjects: readonly PathSubject[]): Script =>
  */
 export function parseContents(
   stdout: Buffer,
-  subjects: readonly PathSubject[],
+  subjects: readonly PathQueryKey[],
 ): readonly ReadResult<ContentFacts>[] {
   const { found, apart, rest } = takePaths(stdout, subjects, true);
   const contents = new Map<ReadResult<unknown>, Buffer>();
@@ -78,7 +78,10 @@ const isPrinted = (one: ReadResult<PathFacts | DanglingLink>): one is ReadableFi
   one.facts.size <= maxContentBytes;
 
 /** Returns the files whose contents were printed, in the order in which {@link buildContentsScript} prints them. */
-const listPrintedFiles = ({ found, apart }: Pick<PathResults, "found" | "apart">): readonly ReadableFile[] =>
+const listPrintedFiles = ({
+  found,
+  apart,
+}: Pick<PathQueryResults, "found" | "apart">): readonly ReadableFile[] =>
   chunkPaths(found).flatMap((some) => {
     const printed = some.filter(isPrinted);
     return [...printed.filter((one) => apart.has(one)), ...printed.filter((one) => !apart.has(one))];

@@ -7,7 +7,7 @@ import { requireNoSquattedParent } from "../../../host/shell/walk/squatting-chec
 import type { ScriptOperation } from "../operation.ts";
 
 /** A link to create. */
-export interface Link {
+export interface LinkToCreate {
   readonly path: string;
   readonly target: string;
   /** The type of the link. Defaults to `symbolic`. */
@@ -23,7 +23,7 @@ export interface Link {
  * @param over the type of the existing object that the link replaces, or `new` if the path is free
  */
 export function makeLink(
-  { path, target, kind }: Link,
+  { path, target, kind }: LinkToCreate,
   over: "new" | "link" | "file" | "directory",
 ): ScriptOperation {
   return {

@@ -8,7 +8,7 @@ import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-
 import type { OptionalSetting } from "./subject.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
-export interface BatchSettings {
+export interface BatchExclusionSettings {
   /**
    * Never read. It only satisfies TypeScript's weak type check, which rejects an argument that shares no property with
    * an all-optional type.
@@ -25,13 +25,19 @@ export interface BatchSettings {
  * Returns the batch group `files` if the step can be batched. Returns undefined if it runs a user's command or may
  * change files outside its own path.
  */
-function selectBatch({ validate, unsafe_write, recurse, purge, kind }: BatchSettings): string | undefined {
+function selectBatch({
+  validate,
+  unsafe_write,
+  recurse,
+  purge,
+  kind,
+}: BatchExclusionSettings): string | undefined {
   return validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
 }
 
 /** The `execution.batch` hooks for kinds that manage the entire object at a path. */
 export const pathBatch = {
-  group: ({ config }: { readonly config: BatchSettings }) => selectBatch(config),
+  group: ({ config }: { readonly config: BatchExclusionSettings }) => selectBatch(config),
   predict: <F>({
     step,
     earlier,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ResponseError } from "../fact-query.ts";
 import { buildPathsScript, parsePaths } from "./path-facts.ts";
-import type { PathSubject } from "./subject.ts";
+import type { PathQueryKey } from "./subject.ts";
 
 /** The shells that hosts commonly use as `/bin/sh`, limited to those that are installed locally. */
 const shells = [["/bin/sh"], ["/bin/dash"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
@@ -40,7 +40,7 @@ const empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
 describe.each(shells)("with %s", (program, ...args) => {
   const find = (names: readonly string[], hash = true, follow = true) => {
-    const paths = names.map((name): PathSubject => [path(name), follow]);
+    const paths = names.map((name): PathQueryKey => [path(name), follow]);
     const run = spawnSync(program!, args, { input: buildPathsScript(paths, hash).text });
     expect(run.stderr.toString()).toBe("");
     return parsePaths(run.stdout, paths, hash);

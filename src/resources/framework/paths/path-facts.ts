@@ -13,16 +13,16 @@ import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import {
-  type Query,
   type ReadResult,
   type RealNames,
   ResponseError,
+  type SharedFactQuery,
   unreadable,
   withRealNames,
 } from "../fact-query.ts";
 import pathFactsLibrary from "./path-facts.sh";
 import { buildSurveyScript, encodeSubject, inspectPathFunction, maxPathsPerProcess } from "./path-survey.ts";
-import { getSubjectPath, type PathSubject } from "./subject.ts";
+import { getSubjectPath, type PathQueryKey } from "./subject.ts";
 
 /** The metadata of a file, directory or other object on the host. */
 export interface PathFacts {
@@ -75,7 +75,7 @@ export interface DanglingLink {
 /**
  * The shared query for the metadata and hashes of paths. All kinds that need only these facts are read in one script.
  */
-export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
+export const pathsQuery: SharedFactQuery<PathFacts | DanglingLink, PathQueryKey> = {
   buildScript: (subjects) => buildPathsScript(subjects, true),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
@@ -85,7 +85,7 @@ export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
  *
  * @param hash whether to compute the SHA-256 of regular files
  */
-export function buildPathsScript(subjects: readonly PathSubject[], hash: boolean): Script {
+export function buildPathsScript(subjects: readonly PathQueryKey[], hash: boolean): Script {
   return tidy(
     lines([
       walkFunctions,
@@ -106,9 +106,9 @@ export function buildPathsScript(subjects: readonly PathSubject[], hash: boolean
  * Splits paths into groups that share a process. A path that contains a newline gets its own group, because hash tools
  * print such names differently.
  */
-function groupSubjects(subjects: readonly PathSubject[]): readonly (readonly PathSubject[])[] {
-  const groups: PathSubject[][] = [];
-  let open: PathSubject[] | undefined;
+function groupSubjects(subjects: readonly PathQueryKey[]): readonly (readonly PathQueryKey[])[] {
+  const groups: PathQueryKey[][] = [];
+  let open: PathQueryKey[] | undefined;
   for (const subject of subjects) {
     if (getSubjectPath(subject).includes("\n")) {
       groups.push([subject]);
@@ -130,7 +130,7 @@ function groupSubjects(subjects: readonly PathSubject[]): readonly (readonly Pat
  */
 export function parsePaths(
   stdout: Buffer,
-  subjects: readonly PathSubject[],
+  subjects: readonly PathQueryKey[],
   hash: boolean,
 ): readonly ReadResult<PathFacts | DanglingLink>[] {
   const { found, rest } = takePaths(stdout, subjects, hash);
@@ -140,7 +140,7 @@ export function parsePaths(
 }
 
 /** The parsed results of a path query, and the output that follows them. */
-export interface PathResults {
+export interface PathQueryResults {
   readonly found: readonly ReadResult<PathFacts | DanglingLink>[];
   /** The results for the paths that were inspected individually. */
   readonly apart: ReadonlySet<ReadResult<unknown>>;
@@ -148,7 +148,11 @@ export interface PathResults {
 }
 
 /** Like {@link parsePaths}, but allows further output after the results and returns it as `rest`. */
-export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash: boolean): PathResults {
+export function takePaths(
+  stdout: Buffer,
+  subjects: readonly PathQueryKey[],
+  hash: boolean,
+): PathQueryResults {
   let position = 0;
   const next = () => {
     const end = stdout.indexOf("\n", position);

@@ -13,13 +13,13 @@ import { squattingCheckFunctions } from "../../../host/shell/walk/squatting-chec
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";
-import type { PathSubject } from "./subject.ts";
+import type { PathQueryKey } from "./subject.ts";
 
 /**
  * Encodes a path and its follow-symlinks flag as one shell argument, such as `y/etc/motd` or `n/etc/motd`. One command
  * can then handle paths with either flag.
  */
-export const encodeSubject = ([path, follow]: PathSubject): string =>
+export const encodeSubject = ([path, follow]: PathQueryKey): string =>
   `${follow ? "y" : "n"}${removeExtraSlashes(path)}`;
 
 /**

@@ -40,10 +40,10 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
 /** Normalises a path by collapsing repeated slashes and removing a trailing slash. */
 export const normalizeSlashes = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
 
-type PathRequest = { readonly settings: { readonly path: string } };
+type RequestWithPathSetting = { readonly settings: { readonly path: string } };
 
 /** The `occupies.lock` hook for kinds whose steps must not change the same path concurrently. */
-export const pathLock = ({ settings }: PathRequest): string => settings.path;
+export const pathLock = ({ settings }: RequestWithPathSetting): string => settings.path;
 
 /** The `occupies.id` hooks for kinds whose objects are identified by the `path` setting. */
 export const pathId = {

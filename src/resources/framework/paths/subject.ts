@@ -13,17 +13,17 @@ import type { Ignored } from "../typed-settings.ts";
 export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
 /** A path to query, and whether to follow a symbolic link at that path. */
-export type PathSubject = readonly [path: string, follow: boolean];
+export type PathQueryKey = readonly [path: string, follow: boolean];
 
 /** The `path` and `follow` settings of a step. */
 export type PathSettings = { readonly path: string; readonly follow?: OptionalSetting<boolean> };
 
-export const pathSubject = (settings: PathSettings): PathSubject => [
+export const pathSubject = (settings: PathSettings): PathQueryKey => [
   settings.path,
   shouldFollowLink(settings),
 ];
 
-export const getSubjectPath = ([path]: PathSubject): string => path;
+export const getSubjectPath = ([path]: PathQueryKey): string => path;
 
 /** Returns whether the settings specify that a symbolic link at the path is followed. */
 export const shouldFollowLink = (settings: PathSettings): boolean => settings.follow === true;

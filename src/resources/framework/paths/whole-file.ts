@@ -22,8 +22,8 @@ import { removeFileAt } from "./remove-file.ts";
 import { exactPrincipals, type MetadataSettings } from "./settings.ts";
 import {
   getSubjectPath,
+  type PathQueryKey,
   type PathSettings,
-  type PathSubject,
   pathSubject,
   shouldFollowLink,
 } from "./subject.ts";
@@ -63,7 +63,7 @@ export interface FetchedContent {
 /** The metadata and hash of a file, plus its content if that was fetched. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
-const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
+const fileFacts: FactQuery<FileFacts, PathQueryKey, PathSettings> = {
   subject: pathSubject,
   split: useSharedQuery(pathsQuery),
   buildScript: (subjects, acts) =>
@@ -89,7 +89,7 @@ export function describeNonFile(path: string, settings: PathSettings, facts: Fil
 }
 
 /** Builds the error for a problem with a path. `cause` is set if the problem is a failed read. */
-type RefusePath = (problem: string, cause?: FailureCause) => Refusal;
+type PathErrorBuilder = (problem: string, cause?: FailureCause) => Refusal;
 
 /**
  * Returns the `read` hooks, except `values`, for a kind that manages a whole file. The facts for a missing file are
@@ -97,7 +97,7 @@ type RefusePath = (problem: string, cause?: FailureCause) => Refusal;
  *
  * @param refuse builds the apply error from a problem such as `/etc/motd is not readable`
  */
-export const wholeFileRead = (refuse: RefusePath) => ({
+export const wholeFileRead = (refuse: PathErrorBuilder) => ({
   query: fileFacts,
   absent: null,
   exists: ({ facts, settings }: { readonly facts: FileFacts; readonly settings: PathSettings }) =>
@@ -115,7 +115,7 @@ export const wholeFileRead = (refuse: RefusePath) => ({
  * @param refuseDelete builds the destroy error in the same way
  */
 export const refuseUnreadablePath =
-  (refuseApply: RefusePath, refuseDelete = refuseApply) =>
+  (refuseApply: PathErrorBuilder, refuseDelete = refuseApply) =>
   ({
     settings,
     failure,

@@ -49,10 +49,10 @@ export const unsafeWrite = bool({
     "Whether to overwrite an existing file in place instead of replacing it atomically. The file keeps its inode, which matters for hard links, bind mounts (such as `/etc/hosts` in a container) and programs that have it open. Readers may see partial content during the write, and a crash of the host may leave the file incomplete until the next apply. Defaults to `false`.",
 });
 
-type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
+type InPlaceWriteSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
 
 /** Returns a warning if a file has other hard links, because replacing the file only updates one of its names. */
-export function warnAboutHardLinks(settings: InPlaceSettings, names: number): readonly Diagnostic[] {
+export function warnAboutHardLinks(settings: InPlaceWriteSettings, names: number): readonly Diagnostic[] {
   if (names < 2 || settings.unsafe_write === true) return [];
   return [
     warningDiagnostic(
@@ -69,7 +69,7 @@ export function warnAboutHardLinks(settings: InPlaceSettings, names: number): re
  * in-place write to another file.
  */
 export function checkInPlaceWrite(
-  settings: InPlaceSettings,
+  settings: InPlaceWriteSettings,
   { shared }: Pick<PathFacts, "shared">,
 ): readonly Diagnostic[] {
   if (shared !== true || settings.unsafe_write !== true) return [];

@@ -15,19 +15,19 @@ export type RequirementFacts =
   | { readonly type: "space"; readonly bytes: number };
 
 /** The name of a user or group, or the path of a file that needs space. */
-export type RequirementSubject = { readonly type: RequirementFacts["type"]; readonly name: string };
+export type RequirementQueryKey = { readonly type: RequirementFacts["type"]; readonly name: string };
 
 const kinds = ["user", "group", "space"] as const;
 
-/** The query that checks requirements. It takes a {@link RequirementSubject} instead of a step's settings. */
-export const requirementsQuery: FactQuery<RequirementFacts, RequirementSubject> = {
+/** The query that checks requirements. It takes a {@link RequirementQueryKey} instead of a step's settings. */
+export const requirementsQuery: FactQuery<RequirementFacts, RequirementQueryKey> = {
   // The cast is safe because callers pass a requirement here instead of a step's settings.
-  subject: (need) => need as RequirementSubject,
+  subject: (need) => need as RequirementQueryKey,
   buildScript: buildRequirementsScript,
   parse: parseRequirements,
 };
 
-function buildRequirementsScript(subjects: readonly RequirementSubject[]): Script {
+function buildRequirementsScript(subjects: readonly RequirementQueryKey[]): Script {
   const [users, groups, paths] = kinds.map((kind) =>
     subjects.filter((subject) => subject.type === kind).map(({ name }) => name),
   ) as [string[], string[], string[]];
@@ -41,7 +41,7 @@ function buildRequirementsScript(subjects: readonly RequirementSubject[]): Scrip
 
 function parseRequirements(
   stdout: Buffer,
-  subjects: readonly RequirementSubject[],
+  subjects: readonly RequirementQueryKey[],
 ): readonly ReadResult<RequirementFacts>[] {
   const responseLines = stdout.toString("utf8").split("\n").slice(0, -1);
   const of = (kind: string) => subjects.filter((subject) => subject.type === kind);
@@ -51,7 +51,7 @@ function parseRequirements(
     throw new ResponseError("could not be read: the response about users and groups is incomplete");
   // The first line of the df(1) output is a header.
   const spaces = responseLines.slice(named.length + 1);
-  const found = new Map<RequirementSubject, ReadResult<RequirementFacts>>();
+  const found = new Map<RequirementQueryKey, ReadResult<RequirementFacts>>();
   for (const [i, subject] of named.entries()) {
     const kind = subject.type === "user" ? "user" : "group";
     const [verdict, ...names] = responseLines[i]!.split(" ");

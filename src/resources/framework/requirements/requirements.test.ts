@@ -10,7 +10,7 @@ import { at } from "../../../values/path.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { AccountRequirement, Requirement } from "../kind.ts";
 import { asOptional, reportUnmetRequirement } from "./check-requirement.ts";
-import { type RequirementSubject, requirementsQuery } from "./facts.ts";
+import { type RequirementQueryKey, requirementsQuery } from "./facts.ts";
 
 let folder: string;
 beforeAll(() => {
@@ -18,16 +18,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runQuery(subjects: readonly RequirementSubject[], path = process.env.PATH) {
+function runQuery(subjects: readonly RequirementQueryKey[], path = process.env.PATH) {
   const { stdout } = spawnSync("/bin/sh", ["-c", requirementsQuery.buildScript(subjects).text], {
     env: { PATH: path },
   });
   return requirementsQuery.parse(stdout, subjects);
 }
 
-const user = (name: string): RequirementSubject => ({ type: "user", name });
-const group = (name: string): RequirementSubject => ({ type: "group", name });
-const space = (name: string): RequirementSubject => ({ type: "space", name });
+const user = (name: string): RequirementQueryKey => ({ type: "user", name });
+const group = (name: string): RequirementQueryKey => ({ type: "group", name });
+const space = (name: string): RequirementQueryKey => ({ type: "space", name });
 const exists = (type: string, is: boolean) => ({ state: "present", facts: { type, exists: is } });
 
 describe("the requirements query", () => {

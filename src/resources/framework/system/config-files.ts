@@ -12,7 +12,7 @@ export const wholeFile: Occupies<never> = () => ({ fileType: "file", followsLink
 /** Declares in `occupies.paths` that a kind manages only a part of a file. */
 export const sharedFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true });
 
-type LineTest = (line: string) => boolean;
+type LinePredicate = (line: string) => boolean;
 
 /**
  * Returns the file's content with exactly one line for an entry. The first matching line is replaced and later matches
@@ -23,9 +23,9 @@ type LineTest = (line: string) => boolean;
  */
 export function withEntry(
   { content = Buffer.alloc(0) }: TextFile,
-  isEntry: LineTest,
+  isEntry: LinePredicate,
   line: string | undefined,
-  comesLater: LineTest = () => false,
+  comesLater: LinePredicate = () => false,
 ): Buffer {
   const all = splitLines(content);
   if (line === undefined) return joinLines(all.filter(({ text }) => !isEntry(text)));

@@ -6,7 +6,7 @@ import { compileRegexp } from "../regexp.ts";
 import type { TextLine } from "./lines.ts";
 
 /** The settings that position new lines. An unknown one counts as unset. */
-export type Anchors = {
+export type InsertPositionSettings = {
   readonly insert_before?: MaybeUnknown<string> | null;
   readonly insert_after?: MaybeUnknown<string> | null;
 };
@@ -15,7 +15,7 @@ export type Anchors = {
  * Returns the name of the anchor setting whose regular expression matches no line, or undefined if there is no such
  * setting.
  */
-export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: Anchors) =>
+export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertPositionSettings) =>
   (["insert_before", "insert_after"] as const).find((name) => {
     const regexp = anchors[name];
     if (typeof regexp !== "string" || regexp === "BOF" || regexp === "EOF") return false;
@@ -23,7 +23,7 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: Anchors
   });
 
 /** Returns the index at which to insert a new line. If the anchor matches no line, the index is the end of the file. */
-export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): number {
+export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositionSettings): number {
   const { insert_before: before, insert_after: after } = anchors;
   if (typeof before === "string") {
     if (before === "BOF") return 0;
@@ -42,7 +42,7 @@ export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): nu
 /** Returns a warning that an anchor setting matches no line, so that the new content will be appended. */
 export const unmatchedAnchorWarning = (
   path: string,
-  setting: keyof Anchors,
+  setting: keyof InsertPositionSettings,
   noun: "line" | "block",
 ): Diagnostic =>
   warningDiagnostic(

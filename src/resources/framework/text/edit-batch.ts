@@ -8,7 +8,7 @@ import type { TextFile } from "./text-file.ts";
 /** The `execution.batch` hooks for kinds that edit a file and keep its mode and owner. */
 export const editBatch = {
   group: pathBatch.group,
-  predict({ step, earlier }: EditPredictRequest): ReadResult<TextFile> | undefined {
+  predict({ step, earlier }: BatchedEditPredictionRequest): ReadResult<TextFile> | undefined {
     const { found } = step;
     if (found.state !== "present") return undefined;
     const facts = predictFile(found.facts, step, earlier);
@@ -16,7 +16,7 @@ export const editBatch = {
   },
 };
 
-export interface EditPredictRequest {
+export interface BatchedEditPredictionRequest {
   readonly step: BatchStep<TextFile>;
   readonly earlier: readonly PreparedBatchStep[];
 }

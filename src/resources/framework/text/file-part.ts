@@ -18,7 +18,7 @@ import { asOptional } from "../requirements/check-requirement.ts";
 import { errorAt, markPersistent } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
-import { type Anchors, findUnmatchedAnchor, unmatchedAnchorWarning } from "./anchors.ts";
+import { findUnmatchedAnchor, type InsertPositionSettings, unmatchedAnchorWarning } from "./anchors.ts";
 import { editBatch } from "./edit-batch.ts";
 import { splitLines } from "./lines.ts";
 import { defineTextFileQuery } from "./read.ts";
@@ -50,7 +50,7 @@ export interface FilePart<L, V> {
    * the settings are returned in their configured form, to avoid a spurious diff.
    */
   readonly find: (content: Buffer, settings: L & V) => Partial<V> | undefined;
-  readonly set: (content: Buffer, desired: L & V & Anchors) => Buffer;
+  readonly set: (content: Buffer, desired: L & V & InsertPositionSettings) => Buffer;
   readonly unset: (content: Buffer, settings: L & V) => Buffer;
   /**
    * Checks whether the file has no meaningful content left. If so, and Conn3x created the file, it is deleted together
@@ -71,7 +71,7 @@ export interface FilePart<L, V> {
  * {@link FilePart.file}.
  */
 type FileSettings = Partial<WriteSettings> &
-  Anchors & {
+  InsertPositionSettings & {
     readonly state: MaybeUnknown<"present" | "absent">;
     readonly create?: MaybeUnknown<boolean> | null;
     readonly create_mode?: MaybeUnknown<string> | null;
@@ -79,11 +79,13 @@ type FileSettings = Partial<WriteSettings> &
     readonly create_group?: MaybeUnknown<string> | null;
   };
 
-type KnownPart<L, V> = L & V & FileSettings;
+type KnownFilePartSettings<L, V> = L & V & FileSettings;
 
-type PlannedPart<L, V> = { readonly [K in keyof (L & V)]: MaybeUnknown<(L & V)[K]> } & FileSettings;
+type PlannedFilePartSettings<L, V> = {
+  readonly [K in keyof (L & V)]: MaybeUnknown<(L & V)[K]>;
+} & FileSettings;
 
-type WithFile<R> = R & { readonly facts: TextFile };
+type RequestWithTextFile<R> = R & { readonly facts: TextFile };
 
 /**
  * Returns the step hooks that are common to all kinds that manage part of a file. Each kind must add at least
@@ -100,10 +102,17 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
         const { path, follow } = writeOptions(part, settings);
         return [path, follow];
       }),
-      exists: ({ settings, facts }: WithFile<{ readonly settings: PlannedPart<L, V> }>) =>
+      exists: ({
+        settings,
+        facts,
+      }: RequestWithTextFile<{ readonly settings: PlannedFilePartSettings<L, V> }>) =>
         mayExist(part, settings, facts),
-      values: (request: WithFile<{ readonly settings: KnownPart<L, V>; readonly isImport: boolean }>) =>
-        readValues(part, request.settings, request.facts, request.isImport),
+      values: (
+        request: RequestWithTextFile<{
+          readonly settings: KnownFilePartSettings<L, V>;
+          readonly isImport: boolean;
+        }>,
+      ) => readValues(part, request.settings, request.facts, request.isImport),
       onFailure: (
         request: { readonly settings: FileSettings } & Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
       ) =>
@@ -112,15 +121,19 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
           : refuseUnreadableFile(writeOptions(part, request.settings).path, request),
     },
     plan: {
-      check: ({ planned, facts }: WithFile<{ readonly planned: PlannedPart<L, V> }>) =>
+      check: ({ planned, facts }: RequestWithTextFile<{ readonly planned: PlannedFilePartSettings<L, V> }>) =>
         checkPlan(part, planned, facts),
       needs: ({ planned }: { readonly planned: FileSettings }) =>
         planned.create === true ? ownersOfNewFile(planned) : [],
     },
-    apply: ({ desired, facts }: WithFile<{ readonly desired: KnownPart<L, V> }>) =>
+    apply: ({ desired, facts }: RequestWithTextFile<{ readonly desired: KnownFilePartSettings<L, V> }>) =>
       writePart(part, desired, facts),
-    delete: (request: WithFile<{ readonly prior: KnownPart<L, V>; readonly createdContainer: boolean }>) =>
-      deletePart(part, request.prior, request.facts, request.createdContainer),
+    delete: (
+      request: RequestWithTextFile<{
+        readonly prior: KnownFilePartSettings<L, V>;
+        readonly createdContainer: boolean;
+      }>,
+    ) => deletePart(part, request.prior, request.facts, request.createdContainer),
     execution: { batch: editBatch },
   };
 }
@@ -143,8 +156,8 @@ const writeOptions = ({ file }: { readonly file?: string }, settings: FileSettin
 
 function isKnown<L, V>(
   { locatedBy, holds }: FilePart<L, V>,
-  settings: PlannedPart<L, V>,
-): settings is PlannedPart<L, V> & KnownPart<L, V> {
+  settings: PlannedFilePartSettings<L, V>,
+): settings is PlannedFilePartSettings<L, V> & KnownFilePartSettings<L, V> {
   // Every setting is plain data, which TypeScript cannot derive for type parameters.
   return ![...locatedBy, ...holds].some((name) => hasUnknown(settings[name] as Plain));
 }
@@ -155,7 +168,7 @@ function isKnown<L, V>(
  */
 function mayExist<L, V>(
   part: FilePart<L, V>,
-  settings: PlannedPart<L, V>,
+  settings: PlannedFilePartSettings<L, V>,
   { content = empty }: TextFile,
 ): boolean {
   const location = { ...settings, ...Object.fromEntries(part.holds.map((name) => [name, null])) };
@@ -165,7 +178,7 @@ function mayExist<L, V>(
 
 function readValues<L, V>(
   part: FilePart<L, V>,
-  settings: KnownPart<L, V>,
+  settings: KnownFilePartSettings<L, V>,
   { content = empty }: TextFile,
   isImport: boolean,
 ): Partial<V> & { readonly state?: "present" | "absent" } {
@@ -179,7 +192,11 @@ function readValues<L, V>(
   return values;
 }
 
-function isUpToDate<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownPart<L, V>): boolean {
+function isUpToDate<L, V>(
+  part: FilePart<L, V>,
+  content: Buffer,
+  desired: KnownFilePartSettings<L, V>,
+): boolean {
   const found = part.find(content, desired);
   if (desired.state === "absent") return found === undefined;
   const managed = part.holds.filter((name) => desired[name] !== null);
@@ -191,7 +208,11 @@ function isUpToDate<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownP
  *
  * @throws EditError if the content cannot be edited, or if the edit is not idempotent
  */
-function editContent<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownPart<L, V>): Buffer {
+function editContent<L, V>(
+  part: FilePart<L, V>,
+  content: Buffer,
+  desired: KnownFilePartSettings<L, V>,
+): Buffer {
   const result = desired.state === "absent" ? part.unset(content, desired) : part.set(content, desired);
   if (isUpToDate(part, result, desired)) return result;
   throw new EditError(
@@ -201,7 +222,7 @@ function editContent<L, V>(part: FilePart<L, V>, content: Buffer, desired: Known
 
 function writePart<L, V>(
   part: FilePart<L, V>,
-  desired: KnownPart<L, V>,
+  desired: KnownFilePartSettings<L, V>,
   facts: TextFile,
 ): readonly Operation[] {
   const target = writeOptions(part, desired);
@@ -231,7 +252,7 @@ const noSuchFile = (path: string): Refusal => ({
 
 function checkPlan<L, V>(
   part: FilePart<L, V>,
-  planned: PlannedPart<L, V>,
+  planned: PlannedFilePartSettings<L, V>,
   facts: TextFile,
 ): readonly Diagnostic[] {
   const { state, create, follow }: FileSettings = planned;
@@ -270,7 +291,7 @@ export function checkWrite(
 
 function deletePart<L, V>(
   part: FilePart<L, V>,
-  prior: KnownPart<L, V>,
+  prior: KnownFilePartSettings<L, V>,
   facts: TextFile,
   createdFile: boolean,
 ): readonly Operation[] {
@@ -285,7 +306,7 @@ function deletePart<L, V>(
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
 
-type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
+type FilePartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
 
 /**
  * Returns the `occupies` function for the fixed path in {@link FilePart.file}. It lets a plan detect a conflict with a
@@ -293,13 +314,13 @@ type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
  */
 export const occupiesSystemFilePart =
   <L, V>(part: FilePart<L, V>) =>
-  (known: SettingReader<PartSettingName<L, V>>): Occupant<never> => {
+  (known: SettingReader<FilePartSettingName<L, V>>): Occupant<never> => {
     const file = { fileType: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
     const names = [...part.locatedBy, ...part.holds, "state" as const];
     const settings = names.map((name) => [name, known(name)] as const);
     if (settings.some(([, value]) => value === undefined)) return file;
     // These are the step's own settings, but conflict detection supplies them untyped and without defaults.
-    const desired = Object.fromEntries(settings) as KnownPart<L, V>;
+    const desired = Object.fromEntries(settings) as KnownFilePartSettings<L, V>;
     const edits = (content: Uint8Array) =>
       tryEdit(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
     return { ...file, edits };
@@ -307,7 +328,7 @@ export const occupiesSystemFilePart =
 
 /** Like {@link occupiesSystemFilePart}, for a kind with the settings `path` and `follow`. */
 export const occupiesFilePart =
-  <L, V>(part: FilePart<L, V>): Occupies<PartSettingName<L, V> | "follow"> =>
+  <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow"> =>
   (known) => ({ ...occupiesSystemFilePart(part)(known), followsLinks: known("follow") === true });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */

@@ -17,17 +17,17 @@ import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain.ts";
 import {
+  type CompositeFactQuery,
   type FactQuery,
   lookup,
-  type Query,
   type ReadResult,
-  type SplitQuery,
+  type SharedFactQuery,
   unreadable,
   useSharedQuery,
   withRealNames,
 } from "../fact-query.ts";
 import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
-import { getSubjectPath, type PathSubject } from "../paths/subject.ts";
+import { getSubjectPath, type PathQueryKey } from "../paths/subject.ts";
 import { buildSectionsScript, takeRecords } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
@@ -38,18 +38,18 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  *   if users other than root and the effective user can change it, so `true` is safe for system files.
  */
 export const defineTextFileQuery = <O>(
-  subject: (settings: O) => PathSubject,
-): FactQuery<TextFile, PathSubject, O> => ({ ...filesQuery, subject, split: useSharedQuery(filesQuery) });
+  subject: (settings: O) => PathQueryKey,
+): FactQuery<TextFile, PathQueryKey, O> => ({ ...filesQuery, subject, split: useSharedQuery(filesQuery) });
 
-const buildFilesScript = (files: readonly PathSubject[], isApplying?: boolean): Script =>
+const buildFilesScript = (files: readonly PathQueryKey[], isApplying?: boolean): Script =>
   isApplying
     ? lines([sweepParentDirectories(files.map(getSubjectPath)), buildContentsScript(files)])
     : buildContentsScript(files);
 
-const parseFiles = (stdout: Buffer, files: readonly PathSubject[]): readonly ReadResult<TextFile>[] =>
+const parseFiles = (stdout: Buffer, files: readonly PathQueryKey[]): readonly ReadResult<TextFile>[] =>
   parseContents(stdout, files).map(asTextFile);
 
-const filesQuery: Query<TextFile, PathSubject> = {
+const filesQuery: SharedFactQuery<TextFile, PathQueryKey> = {
   hidesResponse: true,
   maxResponseBytes: maxContentsResponseBytes,
   buildScript: buildFilesScript,
@@ -60,10 +60,10 @@ const filesQuery: Query<TextFile, PathSubject> = {
  * The argument of {@link defineTextQuery}. `F` is the type of one object's facts, `S` is its lookup key, such as a
  * name, and `A` is its result from `extraQuery`.
  */
-export interface TextQuery<F, S extends Plain, A, O> {
+export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
   readonly subject: (settings: O) => S;
   /** Returns the files to read for one object. A file that several objects share is only read once. */
-  readonly files: (subject: S) => readonly PathSubject[];
+  readonly files: (subject: S) => readonly PathQueryKey[];
   /**
    * An extra query to run in the same round trip, for example to read live values. Its script must be self-contained,
    * and its parser only receives that script's output.
@@ -89,7 +89,7 @@ export interface TextQuery<F, S extends Plain, A, O> {
  * files.
  */
 export function defineTextQuery<F, S extends Plain, A = undefined, O = unknown>(
-  query: TextQuery<F, S, A, O>,
+  query: TextFileQueryDefinition<F, S, A, O>,
 ): FactQuery<F, S, O> {
   const listFiles = (subjects: readonly S[]) => [
     ...new Map(subjects.flatMap(query.files).map((file) => [String(file), file])).values(),
@@ -118,9 +118,11 @@ export function defineTextQuery<F, S extends Plain, A = undefined, O = unknown>(
   };
 }
 
-function createSplit<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (subject: S) => SplitQuery<F> {
+function createSplit<F, S extends Plain, A>(
+  query: TextFileQueryDefinition<F, S, A, never>,
+): (subject: S) => CompositeFactQuery<F> {
   const { extraQuery: also } = query;
-  const furtherQuery: Query<A | undefined, S> = {
+  const furtherQuery: SharedFactQuery<A | undefined, S> = {
     hidesResponse: true,
     maxResponseBytes: maxContentsResponseBytes,
     buildScript: (subjects) => also?.buildScript(subjects) ?? raw(""),
@@ -145,7 +147,7 @@ function createSplit<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (
 }
 
 function combineResults<F, S extends Plain, A>(
-  query: TextQuery<F, S, A, never>,
+  query: TextFileQueryDefinition<F, S, A, never>,
   subject: S,
   found: readonly ReadResult<TextFile>[],
   also: A,

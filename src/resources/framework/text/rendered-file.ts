@@ -65,7 +65,7 @@ export function planRenderedText<
   if (isEdited || !from.some((name) => diff.isIgnored(name))) diff.setNew("rendered", text);
 }
 
-type Rendered = { readonly rendered: string | null };
+type RenderedTextAttribute = { readonly rendered: string | null };
 
 /**
  * Returns the hooks of a kind whose object is a rendered file.
@@ -82,7 +82,13 @@ export function renderedFileHooks<R, T>(file: {
     read: {
       query: defineTextFileQuery((settings: T) => [target(settings).path, target(settings).follow]),
       exists: ({ facts }: { readonly facts: TextFile }) => facts.content !== undefined,
-      values: ({ settings, facts }: { readonly settings: Rendered; readonly facts: TextFile }) => ({
+      values: ({
+        settings,
+        facts,
+      }: {
+        readonly settings: RenderedTextAttribute;
+        readonly facts: TextFile;
+      }) => ({
         rendered: redactPrivateText(facts, settings.rendered) ?? getFileText(facts),
       }),
       onFailure: (
@@ -93,7 +99,7 @@ export function renderedFileHooks<R, T>(file: {
       desired,
       facts,
     }: {
-      readonly desired: R & T & Rendered;
+      readonly desired: R & T & RenderedTextAttribute;
       readonly facts: TextFile;
     }): readonly Operation[] =>
       writeText(facts, desired.rendered ?? facts.content ?? render(desired), {

@@ -3,7 +3,7 @@
  * and are skipped if the file is up to date.
  */
 
-import type { PutRequest } from "../../../host/shell/put-request.ts";
+import type { PutFileRequest } from "../../../host/shell/put-request.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
@@ -13,7 +13,7 @@ import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
-/** The path of a file and the options for writing it. See `PutRequest` for details. */
+/** The path of a file and the options for writing it. See `PutFileRequest` for details. */
 export interface WriteOptions {
   readonly path: string;
   /** Whether to follow a symbolic link at the path. Use the same value as for reading the file. */
@@ -25,11 +25,11 @@ export interface WriteOptions {
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
-  /** See {@link PutRequest.directoryOwner}. */
+  /** See {@link PutFileRequest.directoryOwner}. */
   readonly directoryOwner?: string | undefined;
   /** A command that validates the new file before it replaces the old one. `%s` stands for the new file's path. */
   readonly validate?: string | undefined;
-  /** See {@link PutRequest.isValidationBuiltIn}. */
+  /** See {@link PutFileRequest.isValidationBuiltIn}. */
   readonly isValidationBuiltIn?: boolean;
   /** Whether missing directories are created. */
   readonly parents?: boolean;
@@ -37,19 +37,19 @@ export interface WriteOptions {
   readonly inPlace?: boolean;
 }
 
-type Optional<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
+type OptionalWriteSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
 /** The settings that control how a file is written, with the names that they have in `conn3x_file`. */
 export type WriteSettings = {
   readonly path: string;
-  readonly follow?: Optional<boolean>;
-  readonly mode?: Optional<string>;
-  readonly owner?: Optional<string>;
-  readonly group?: Optional<string>;
-  readonly create_owner?: Optional<string>;
-  readonly validate?: Optional<string>;
-  readonly backup?: Optional<boolean>;
-  readonly unsafe_write?: Optional<boolean>;
+  readonly follow?: OptionalWriteSetting<boolean>;
+  readonly mode?: OptionalWriteSetting<string>;
+  readonly owner?: OptionalWriteSetting<string>;
+  readonly group?: OptionalWriteSetting<string>;
+  readonly create_owner?: OptionalWriteSetting<string>;
+  readonly validate?: OptionalWriteSetting<string>;
+  readonly backup?: OptionalWriteSetting<boolean>;
+  readonly unsafe_write?: OptionalWriteSetting<boolean>;
 };
 
 /** Returns the options for a step's settings. An unknown or externally managed setting counts as unset. */
@@ -73,7 +73,7 @@ export const putContent = (content: PutOperation["content"], options: WriteOptio
 });
 
 /** Converts write options into the request for the script that writes the file. */
-export function putRequest(options: WriteOptions): PutRequest {
+export function putRequest(options: WriteOptions): PutFileRequest {
   const { path, follow, mode, owner, group, directoryOwner, validate, parents, backup, inPlace } = options;
   return {
     path,

@@ -12,7 +12,7 @@ import {
   isPlanRead,
   knownSettings,
   type PathFacts,
-  type PathSubject,
+  type PathQueryKey,
   type Planned,
   parsePaths,
   quote,
@@ -104,7 +104,7 @@ export function explainUnmetGuards({ created, unless }: GuardFacts): string | un
  * Builds the lookup for the `creates` path. Symbolic links are not followed, so even a dangling link counts as
  * existing.
  */
-const toPathSubject = (path: string): PathSubject => [path, false];
+const toPathSubject = (path: string): PathQueryKey => [path, false];
 
 const configuredPaths = (subjects: readonly (string | null)[]): readonly string[] =>
   subjects.filter((path) => path !== null);

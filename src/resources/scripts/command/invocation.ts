@@ -9,12 +9,12 @@ import { quote, raw, requireTrustedCwd, runAsUser } from "../../framework/index.
 import { secretPlaceholder } from "./secrets.ts";
 
 /** Environment variables by name. Variables with a null value are not exported. */
-export type Variables = Readonly<Record<string, string | null>>;
+export type CommandEnvironmentVariables = Readonly<Record<string, string | null>>;
 
 /** The settings that determine where, and as which user, a script runs. */
 export interface ExecutionSettings {
-  readonly environment?: Variables | null;
-  readonly secret_environment?: Variables | null;
+  readonly environment?: CommandEnvironmentVariables | null;
+  readonly secret_environment?: CommandEnvironmentVariables | null;
   readonly cwd?: string | null;
   readonly user?: string | null;
 }
@@ -68,7 +68,7 @@ export function buildMaskedInvocation(settings: ExecutionSettings, text: string)
   return buildInvocation({ ...settings, secret_environment: masked }, text);
 }
 
-const buildExports = (variables: Variables | null | undefined): readonly string[] =>
+const buildExports = (variables: CommandEnvironmentVariables | null | undefined): readonly string[] =>
   Object.entries(variables ?? {}).flatMap(([name, value]) =>
     value === null ? [] : `export ${name}=${quote(value)}`,
   );

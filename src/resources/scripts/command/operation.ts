@@ -9,7 +9,7 @@ import {
 import { createOutputMasker, type SecretSettings } from "./secrets.ts";
 
 /** The settings that determine how a command runs. */
-export interface Command extends CommandSource, ExecutionSettings, SecretSettings {
+export interface CommandRunSettings extends CommandSource, ExecutionSettings, SecretSettings {
   /** The time limit in seconds. */
   readonly timeout?: number | null;
   readonly success_codes?: readonly number[] | null;
@@ -20,11 +20,13 @@ export interface Command extends CommandSource, ExecutionSettings, SecretSetting
  * Returns the command that a step, handler or data source configures. The interpreter is null unless the user set it
  * explicitly.
  */
-export const configuredCommand = (settings: Command, isSet: (name: "interpreter") => boolean): Command =>
-  isSet("interpreter") ? settings : { ...settings, interpreter: null };
+export const configuredCommand = (
+  settings: CommandRunSettings,
+  isSet: (name: "interpreter") => boolean,
+): CommandRunSettings => (isSet("interpreter") ? settings : { ...settings, interpreter: null });
 
 /** Returns the operation that runs a command. */
-export function runCommand(settings: Command): CommandOperation {
+export function runCommand(settings: CommandRunSettings): CommandOperation {
   const { stdin, timeout, success_codes: codes } = settings;
   return {
     do: "command",

@@ -39,7 +39,7 @@ export const comparisonSettings = (defaultMode: "text" | "json" | "json_subset")
 /**
  * A strategy for comparing the desired state of an object (`wanted`) with its current state on the host (`present`).
  */
-export interface Comparison {
+export interface StateComparisonStrategy {
   /**
    * Returns the value to record in the state: the current value without its ignored parts. If nothing has drifted, it
    * returns `wanted` verbatim to avoid a spurious diff.
@@ -57,7 +57,7 @@ export interface Comparison {
 /** Removes trailing line breaks and normalises host output to Unicode NFC, the form that all HCL strings have. */
 const normalizeText = (text: string): string => text.normalize().replace(/(?<![\r\n])[\r\n]+$/, "");
 
-const textComparison: Comparison = {
+const textComparison: StateComparisonStrategy = {
   observed: (wanted, present) =>
     normalizeText(wanted) === normalizeText(present)
       ? wanted
@@ -72,7 +72,7 @@ type ComparisonSettings = ReturnType<typeof comparisonSettings>;
  * Returns the comparison that `compare` and `ignore` select. A JSON comparison falls back to text if a state is not
  * valid JSON.
  */
-export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): Comparison {
+export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): StateComparisonStrategy {
   if (compare !== "json" && compare !== "json_subset") return textComparison;
   const paths = ignore.map((path) => parsePath(path)!);
   const withIgnored = (target: Json, source: Json | undefined): string =>

@@ -30,7 +30,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
-import { type Command, runCommand } from "../command/operation.ts";
+import { type CommandRunSettings, runCommand } from "../command/operation.ts";
 import { createOutputMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "./comparison.ts";
 import { defineScriptQuery, type ScriptResult, toReadFailure } from "./read-scripts.ts";
@@ -49,7 +49,7 @@ const readSettings = [
   ...scriptSettingNames,
 ] as const;
 
-type CustomSubject = Pick<Stored<CustomSettings>, (typeof readSettings)[number]>;
+type CustomResourceQueryKey = Pick<Stored<CustomSettings>, (typeof readSettings)[number]>;
 
 export const customKind = defineStep({
   name: "custom",
@@ -67,7 +67,7 @@ export const customKind = defineStep({
   validate: validateScripts,
   occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
   read: {
-    query: defineScriptQuery<CustomFacts, CustomSubject, Planned<CustomSettings>>({
+    query: defineScriptQuery<CustomFacts, CustomResourceQueryKey, Planned<CustomSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       // An imported object has no read script yet, so it counts as present until the first apply reads it.
       script: (subject) => buildInvocation(toCommand(subject), subject.read ?? ":"),
@@ -129,7 +129,10 @@ const maxVariableBytes = 100_000;
  *
  * @param states additional environment variables. Values larger than {@link maxVariableBytes} are omitted.
  */
-function toCommand(subject: CustomSubject, states: Readonly<Record<string, string>> = {}): Command {
+function toCommand(
+  subject: CustomResourceQueryKey,
+  states: Readonly<Record<string, string>> = {},
+): CommandRunSettings {
   const { name, environment, secret_environment, cwd, user, timeout, sensitive, secret_intact } = subject;
   const variables = Object.entries(states).filter(([, text]) => Buffer.byteLength(text) <= maxVariableBytes);
   return {
@@ -142,7 +145,10 @@ function toCommand(subject: CustomSubject, states: Readonly<Record<string, strin
   };
 }
 
-function interpretReadResult(result: ScriptResult, settings: CustomSubject): ReadResult<CustomFacts> {
+function interpretReadResult(
+  result: ScriptResult,
+  settings: CustomResourceQueryKey,
+): ReadResult<CustomFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
   if (status !== 0) return toReadFailure("the read script", result, toCommand(settings));

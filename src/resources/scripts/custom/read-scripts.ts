@@ -28,7 +28,7 @@ export interface ScriptResult {
 }
 
 /** The settings that a read script depends on. Reads are deduplicated across steps with identical settings. */
-export type ScriptSubject = { readonly timeout: number | null; readonly user?: string | null };
+export type ReadScriptQueryKey = { readonly timeout: number | null; readonly user?: string | null };
 
 interface ScriptReader<F, Q, O> {
   /** Returns the settings that the read depends on, or null if any of them is unknown. */
@@ -45,10 +45,10 @@ export const defaultReadTimeout = 20;
  * Returns a separate pipe for a script that runs as another user. Otherwise that user could keep the shared pipe open
  * and forge the results of later scripts.
  */
-const isolateOutput = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
+const isolateOutput = ({ user }: ReadScriptQueryKey): Script => raw(typeof user === "string" ? " | cat" : "");
 
 /** Defines a query that runs one read script per resource and interprets each script's exit status and output. */
-export const defineScriptQuery = <F, Q extends ScriptSubject & Plain, O>(
+export const defineScriptQuery = <F, Q extends ReadScriptQueryKey & Plain, O>(
   reader: ScriptReader<F, Q, O>,
 ): FactQuery<F, Q | null, O> => ({
   subject: reader.subject,

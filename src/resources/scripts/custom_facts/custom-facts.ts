@@ -58,7 +58,7 @@ const customFactsSettings = {
 
 const readSettings = ["read", ...scriptSettingNames] as const;
 
-type FactsSubject = Pick<Stored<CustomFactsSettings>, (typeof readSettings)[number]>;
+type CustomFactsQueryKey = Pick<Stored<CustomFactsSettings>, (typeof readSettings)[number]>;
 
 export const customFactsKind = defineStep({
   name: "custom_facts",
@@ -79,7 +79,7 @@ step "motd" {
   settings: customFactsSettings,
   occupies: { id: { from: [], format: () => "custom_facts" } },
   read: {
-    query: defineScriptQuery<Plain, FactsSubject, Planned<CustomFactsSettings>>({
+    query: defineScriptQuery<Plain, CustomFactsQueryKey, Planned<CustomFactsSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       script: (subject) => buildInvocation(subject, subject.read ?? ":"),
       interpret: interpretReadResult,
@@ -95,7 +95,7 @@ step "motd" {
   apply: () => [],
 });
 
-function interpretReadResult(result: ScriptResult, settings: FactsSubject): ReadResult<Plain> {
+function interpretReadResult(result: ScriptResult, settings: CustomFactsQueryKey): ReadResult<Plain> {
   if (result.status !== 0) return toReadFailure("the read script", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined

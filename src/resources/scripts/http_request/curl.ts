@@ -17,7 +17,7 @@ import {
 } from "../../framework/index.ts";
 import type { HttpRequestSettings } from "./schema.ts";
 
-export interface Request {
+export interface CurlRequest {
   readonly method: string;
   readonly url: string;
   readonly body?: string;
@@ -37,7 +37,7 @@ export const curlSettings = [
 type CurlSettings = Pick<Stored<HttpRequestSettings>, (typeof curlSettings)[number]>;
 
 /** Returns a script that sends a request and prints the response body, a newline and the HTTP status code. */
-export const buildCurlScript = (settings: CurlSettings, request: Request): Script =>
+export const buildCurlScript = (settings: CurlSettings, request: CurlRequest): Script =>
   script`command -v curl >/dev/null 2>&1 || { echo 'curl is not installed: install it in an earlier step' >&2; exit 127; }
 ${requireTrustedPaths(settings)}
 ${withHeadersFile(
@@ -84,14 +84,14 @@ printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
  */
 export const buildCheckedCurlScript = (
   settings: CurlSettings,
-  request: Request,
+  request: CurlRequest,
 ): Script => script`c3x_response=$(${buildCurlScript(settings, request)}) || exit
 c3x_status=\${c3x_response##*[!0-9]}
 case $c3x_status in 2??) exit 0 ;; esac
 printf '%sHTTP status %s\n' "\${c3x_response%???}" "$c3x_status" >&2
 exit 22`;
 
-function formatCurlConfig(settings: CurlSettings, { method, url, body }: Request): string {
+function formatCurlConfig(settings: CurlSettings, { method, url, body }: CurlRequest): string {
   const isText = settings.compare === "text";
   const headers = [
     ["Accept", isText ? "*/*" : "application/json"],

@@ -35,7 +35,7 @@ import {
   type ScriptResult,
   toReadFailure,
 } from "../custom/read-scripts.ts";
-import { buildCheckedCurlScript, buildCurlScript, curlSettings, type Request } from "./curl.ts";
+import { buildCheckedCurlScript, buildCurlScript, type CurlRequest, curlSettings } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
 /** The response body for the managed API object, or null if that object does not exist. */
@@ -43,7 +43,7 @@ type HttpFacts = string | null;
 
 const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
 
-type HttpSubject = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[number]>;
+type HttpQueryKey = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[number]>;
 
 export const httpRequestKind = defineStep({
   name: "http_request",
@@ -65,7 +65,7 @@ export const httpRequestKind = defineStep({
     },
   },
   read: {
-    query: defineScriptQuery<HttpFacts, HttpSubject, Planned<HttpRequestSettings>>({
+    query: defineScriptQuery<HttpFacts, HttpQueryKey, Planned<HttpRequestSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       script: (subject) => buildCurlScript(subject, { method: "GET", url: subject.url }).text,
       interpret: interpretResponse,
@@ -86,14 +86,14 @@ export const httpRequestKind = defineStep({
  * Converts the secret headers to the format that the output masker expects. A scheme such as `Bearer` is removed,
  * because servers echo tokens without it.
  */
-const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpSubject): SecretSettings => ({
+const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpQueryKey): SecretSettings => ({
   sensitive,
   secret_environment: Object.fromEntries(
     knownEntries(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
 });
 
-function interpretResponse(result: ScriptResult, settings: HttpSubject): ReadResult<HttpFacts> {
+function interpretResponse(result: ScriptResult, settings: HttpQueryKey): ReadResult<HttpFacts> {
   if (result.status !== 0) return toReadFailure("the request", result, toSecretSettings(settings));
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
@@ -140,7 +140,7 @@ function writeObject({
   return [sendRequest(desired, { method, url, body: written(body, present) })];
 }
 
-const sendRequest = (settings: HttpSubject, request: Request): Operation => ({
+const sendRequest = (settings: HttpQueryKey, request: CurlRequest): Operation => ({
   do: "command",
   script: buildCheckedCurlScript(settings, request).text,
   written: `${request.method} ${request.url}`,

@@ -15,26 +15,26 @@ import {
   type TextFile,
 } from "../../framework/index.ts";
 import crontabLibrary from "./crontab.sh";
-import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
+import { type ExistingCronJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
 import type { CronSettings } from "./schema.ts";
 
 export interface CronFacts {
   /** The job's file in `/etc/cron.d`, or the entire crontab that contains the job. */
   readonly table: TextFile;
-  readonly job: FoundJob | undefined;
+  readonly job: ExistingCronJob | undefined;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
 }
 
 /** Identifies a job by its name and the owner of its crontab. The owner is empty for a job in `/etc/cron.d`. */
-export type CronSubject = readonly [name: string, crontab: string];
+export type CronQueryKey = readonly [name: string, crontab: string];
 
 export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 
 /** Shell code that defines the function `c3x_crontab`. */
 export const crontabFunction = raw(crontabLibrary);
 
-export const cronFacts = defineSystemQuery<CronFacts, CronSubject, Planned<CronSettings>>({
+export const cronFacts = defineSystemQuery<CronFacts, CronQueryKey, Planned<CronSettings>>({
   subject: ({ name, crontab }) => [name, definiteValue(crontab) ?? ""],
   files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
   buildScript: (subjects) => script`${crontabFunction}
@@ -72,7 +72,7 @@ function readCrontab(sections: Sections, user: string): TextFile {
   return { content: Buffer.from(text, "latin1") };
 }
 
-function readJobFile(table: TextFile): FoundJob | undefined {
+function readJobFile(table: TextFile): ExistingCronJob | undefined {
   if (table.file === undefined) return undefined;
   const text = getFileText(table);
   const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");

@@ -1,7 +1,7 @@
 import { knownEntries, splitWords } from "../../framework/index.ts";
 
 /** The settings of a cron job that are written to the host. */
-interface Job {
+interface CronJob {
   readonly name: string;
   readonly enabled: boolean;
   readonly schedule: string;
@@ -11,8 +11,8 @@ interface Job {
 }
 
 /** A cron job that was read from the host. Jobs in a user's crontab have no `user` or `environment`. */
-export type FoundJob = Pick<Job, "enabled" | "schedule" | "command"> &
-  Partial<Pick<Job, "user" | "environment">>;
+export type ExistingCronJob = Pick<CronJob, "enabled" | "schedule" | "command"> &
+  Partial<Pick<CronJob, "user" | "environment">>;
 
 export const normalizeSchedule = (schedule: string): string => splitWords(schedule).join(" ");
 
@@ -28,7 +28,7 @@ function parseLine(line: string) {
     : { enabled: hash === undefined, schedule: normalizeSchedule(schedule), rest: rest.trim() };
 }
 
-const formatLine = ({ enabled, schedule, command }: Job, prefix: string): string =>
+const formatLine = ({ enabled, schedule, command }: CronJob, prefix: string): string =>
   `${enabled ? "" : "# "}${normalizeSchedule(schedule)} ${prefix} ${command.trim()}`;
 
 /**
@@ -50,13 +50,13 @@ export const withoutHeader = (crontab: string): string =>
 export const matchesJob = (name: string) => (line: string) =>
   parseLine(line)?.rest.startsWith(jobMarker(name)) === true;
 
-export const formatCrontabLine = (job: Job): string => formatLine(job, jobMarker(job.name));
+export const formatCrontabLine = (job: CronJob): string => formatLine(job, jobMarker(job.name));
 
 /**
  * Returns the named job from a crontab, or undefined if it is missing. If the job occurs more than once, the extra
  * lines are included in `command`, so that the plan shows them as drift.
  */
-export function parseCrontab(text: string, name: string): FoundJob | undefined {
+export function parseCrontab(text: string, name: string): ExistingCronJob | undefined {
   const [first, ...copies] = text.split("\n").filter(matchesJob(name));
   if (first === undefined) return undefined;
   const { enabled, schedule, rest } = parseLine(first)!;
@@ -81,7 +81,7 @@ function quoteValue(value: string): string {
   return value.includes('"') ? `'${value}'` : `"${value}"`;
 }
 
-export const formatCronFile = (job: Job): string =>
+export const formatCronFile = (job: CronJob): string =>
   [
     "# Managed by Conn3x.",
     ...knownEntries(job.environment).map(([name, value]) => `${name}=${quoteValue(value)}`),
@@ -93,7 +93,7 @@ export const formatCronFile = (job: Job): string =>
  * Parses a file in `/etc/cron.d`. Any additional active lines are appended to the command, so that the plan shows them
  * as drift to be removed.
  */
-export function parseCronFile(text: string): FoundJob {
+export function parseCronFile(text: string): ExistingCronJob {
   const lines = text.split("\n");
   const jobs = lines.map(parseLine);
   const active = jobs.findIndex((job) => job?.enabled);

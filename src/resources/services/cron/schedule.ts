@@ -8,7 +8,7 @@ import { type Show, splitWords } from "../../framework/index.ts";
 
 const nicknames = splitWords("@reboot @yearly @annually @monthly @weekly @daily @midnight @hourly");
 
-interface Field {
+interface CronScheduleField {
   readonly name: string;
   readonly min: number;
   readonly max: number;
@@ -16,7 +16,7 @@ interface Field {
   readonly names?: readonly string[];
 }
 
-const fields: readonly Field[] = [
+const fields: readonly CronScheduleField[] = [
   { name: "minute", min: 0, max: 59 },
   { name: "hour", min: 0, max: 23 },
   { name: "day of the month", min: 1, max: 31 },
@@ -36,7 +36,7 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
   return `must have a valid ${name} field (values, ascending ranges or steps from ${min} to ${max})${show(`, not "${words[wrong]}"`)}`;
 }
 
-function isRange(text: string, { min, max, names = [] }: Field): boolean {
+function isRange(text: string, { min, max, names = [] }: CronScheduleField): boolean {
   const [whole, from, to, step] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text.toLowerCase()) ?? [];
   if (whole === undefined) return false;
   // Reject intervals that exceed the field's range, because `*/90` would not run every 90 minutes. Also reject forms

@@ -1,11 +1,11 @@
 /** @module Defines the interface that each supported init system implements. The implementations are in this folder. */
 import type { Script } from "../../framework/index.ts";
 
-export type InitName = "systemd" | "openrc" | "sysv";
+export type InitSystemName = "systemd" | "openrc" | "sysv";
 
 /** The state of a service as reported by the host's init system. */
 export interface ServiceFacts {
-  readonly init: InitName;
+  readonly init: InitSystemName;
   /**
    * The canonical name of the unit (systemd's `Id` property). It differs from the configured name if that is an alias.
    */
@@ -47,7 +47,7 @@ export interface ServiceFacts {
  * failed.
  */
 export interface InitSystem {
-  readonly name: InitName;
+  readonly name: InitSystemName;
   /** Returns a script that prints the state of all given services in the format that {@link parse} expects. */
   readonly query: (units: readonly string[]) => Script;
   /**

@@ -4,7 +4,7 @@
 
 import { type Diagnostic, lockoutWarning, type PlanContext } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
-import type { ServiceState } from "./operations.ts";
+import type { DesiredServiceState } from "./operations.ts";
 
 const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
 
@@ -13,7 +13,7 @@ const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
  * not connect over SSH, or if the server is already stopped and disabled.
  */
 export function findSshLockout(
-  planned: ServiceState,
+  planned: DesiredServiceState,
   facts: ServiceFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {

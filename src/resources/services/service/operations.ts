@@ -16,9 +16,9 @@ import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
 
 /** The state that a step declares for a service. A null setting is not managed. */
-export type ServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "enabled" | "masked">;
+export type DesiredServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "enabled" | "masked">;
 
-type PriorState = { readonly running: boolean | null } | undefined;
+type PriorServiceState = { readonly running: boolean | null } | undefined;
 
 /** The reason why a service cannot reach its desired state. Both the plan and the apply check for it. */
 interface PreconditionError {
@@ -32,7 +32,10 @@ interface PreconditionError {
 export const describeMissingService = (name: string, { similar }: ServiceFacts): string =>
   `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with "systemctl list-unit-files", or install the service in an earlier step.`;
 
-function findPreconditionError(desired: ServiceState, facts: ServiceFacts): PreconditionError | undefined {
+function findPreconditionError(
+  desired: DesiredServiceState,
+  facts: ServiceFacts,
+): PreconditionError | undefined {
   const { name } = desired;
   if (!facts.exists && (desired.running === true || desired.enabled === true)) {
     return {
@@ -101,7 +104,7 @@ function explainCannotEnable({ fileState, also = [] }: ServiceFacts): string {
 }
 
 /** Returns an error if the service cannot be brought into the desired state. */
-export function checkService(desired: ServiceState, facts: ServiceFacts): readonly Diagnostic[] {
+export function checkService(desired: DesiredServiceState, facts: ServiceFacts): readonly Diagnostic[] {
   const problem = findPreconditionError(desired, facts);
   if (problem === undefined) return [];
   return [
@@ -113,9 +116,9 @@ const getInitSystem = ({ init }: ServiceFacts): InitSystem => initSystems.find((
 
 /** Returns the operations that bring a service into a state that {@link checkService} has accepted. */
 export function changeService(
-  desired: ServiceState,
+  desired: DesiredServiceState,
   facts: ServiceFacts,
-  prior?: PriorState,
+  prior?: PriorServiceState,
 ): readonly Operation[] {
   const { name } = desired;
   const system = getInitSystem(facts);
@@ -143,7 +146,7 @@ export function changeService(
 }
 
 /** Returns whether the service is a oneshot unit that an earlier apply started and that has since finished. */
-const isCompletedOneshot = (facts: ServiceFacts, prior: PriorState): boolean =>
+const isCompletedOneshot = (facts: ServiceFacts, prior: PriorServiceState): boolean =>
   facts.idle === true && prior?.running === true;
 
 /**
@@ -152,10 +155,10 @@ const isCompletedOneshot = (facts: ServiceFacts, prior: PriorState): boolean =>
  * A service that was already starting does not count, because it may have read its configuration before the change.
  */
 export function detectServiceStart(
-  desired: ServiceState,
+  desired: DesiredServiceState,
   before: ServiceFacts,
   after: ServiceFacts,
-  prior?: PriorState,
+  prior?: PriorServiceState,
 ): ServiceStart | undefined {
   if (desired.running !== true) return undefined;
   if (before.running || before.starting || isCompletedOneshot(before, prior)) return undefined;

@@ -1,6 +1,6 @@
 /** @module Parses the service status lines that the OpenRC and SysV queries print. */
 import { ResponseError, splitNonEmptyLines } from "../../framework/index.ts";
-import type { InitName, ServiceFacts } from "./init-system.ts";
+import type { InitSystemName, ServiceFacts } from "./init-system.ts";
 
 /**
  * Parses one status line for each service, such as `exists running enabled`.
@@ -8,7 +8,7 @@ import type { InitName, ServiceFacts } from "./init-system.ts";
  * @throws ResponseError if a line is malformed or the number of lines differs from the number of services
  */
 export function parseStatusLines(
-  init: InitName,
+  init: InitSystemName,
   output: string,
   units: readonly string[],
 ): readonly ServiceFacts[] {

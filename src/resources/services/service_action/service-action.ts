@@ -33,7 +33,7 @@ import { initSystems, withInitSystem } from "../service/init-systems.ts";
 import { serviceName } from "../service/name.ts";
 import { describeMissingService } from "../service/operations.ts";
 
-type ActionSettings = typeof actionSettings;
+type ServiceActionSettings = typeof actionSettings;
 
 const actionSettings = {
   name: { ...serviceName("Changing only this setting does not run the handler."), hostEffect: false },
@@ -46,7 +46,7 @@ const actionSettings = {
   triggers: actionTriggers,
 };
 
-type Action = Settings<ActionSettings>;
+type ResolvedServiceActionSettings = Settings<ServiceActionSettings>;
 
 export const serviceActionKind = defineAction({
   name: "service",
@@ -84,7 +84,9 @@ handler "reload" {
  * Returns a plan-time check for a handler that reloads a service. The service must exist, and must support reloading if
  * it is running. Handlers that restart a service are not checked.
  */
-function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostCheck | undefined {
+function checkReload({
+  config: { name, action },
+}: ValidateRequest<ServiceActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
   const evaluate = (found: ReadResult<ServiceFacts>): readonly Diagnostic[] => {
@@ -111,10 +113,13 @@ const reloadUnsupportedWarning = (name: string): Diagnostic =>
 
 const noOp = () => script`:`;
 
-const selectActionScript = (init: InitSystem, settings: Action, fresh: ServiceStart | undefined) =>
-  (fresh ? init.settle : undefined) ?? init[settings.action];
+const selectActionScript = (
+  init: InitSystem,
+  settings: ResolvedServiceActionSettings,
+  fresh: ServiceStart | undefined,
+) => (fresh ? init.settle : undefined) ?? init[settings.action];
 
-function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[] {
+function runAction(settings: ResolvedServiceActionSettings, fresh?: ServiceStart): readonly Operation[] {
   if (fresh?.isComplete)
     return [{ ...actionOperation(settings, (init) => init.checkRunning ?? noOp), dedicatedChannel: false }];
   return [actionOperation(settings, (init) => selectActionScript(init, settings, fresh))];
@@ -124,7 +129,7 @@ function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[]
  * Splits a restart into two scripts: the restart itself, and a health check that the service stays up. A reload is not
  * split, because it skips a stopped service, for which the health check must not run.
  */
-function runInParts(settings: Action, fresh: ServiceStart | undefined) {
+function runInParts(settings: ResolvedServiceActionSettings, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;
   const verb = fresh ? "settle" : "restart";
   return {
@@ -140,7 +145,7 @@ function runInParts(settings: Action, fresh: ServiceStart | undefined) {
  * the init system itself.
  */
 function actionOperation(
-  settings: Action,
+  settings: ResolvedServiceActionSettings,
   selectScript: (init: InitSystem) => (unit: string) => Script,
 ): ScriptOperation {
   const unit = settings.name;

@@ -16,7 +16,7 @@ export interface UnitFacts {
 }
 
 /** The name of a unit, followed by the paths of the files to read, relative to {@link unitDirectory}. */
-export type UnitSubject = readonly [unit: string, ...files: string[]];
+export type UnitQueryKey = readonly [unit: string, ...files: string[]];
 
 export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
 
@@ -26,10 +26,10 @@ export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
  */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 
-const loadableNames = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
+const loadableNames = (subjects: readonly UnitQueryKey[]) => subjects.map(([unit]) => loadableName(unit));
 
-export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<UnitFacts, UnitSubject, O> =>
-  defineTextQuery<UnitFacts, UnitSubject, ServiceFacts | undefined, O>({
+export const unitFacts = <O>(subject: (settings: O) => UnitQueryKey): FactQuery<UnitFacts, UnitQueryKey, O> =>
+  defineTextQuery<UnitFacts, UnitQueryKey, ServiceFacts | undefined, O>({
     subject,
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
     extraQuery: {

@@ -154,24 +154,29 @@ function validateUnit({
 }
 
 /** The settings of a unit, apart from its content. */
-type Unit = Omit<Stored<UnitSettings>, "content">;
+type UnitSettingsWithoutContent = Omit<Stored<UnitSettings>, "content">;
 
-const serviceState = ({ name, running, enabled }: Unit) => ({ name, running, enabled, masked: null });
+const serviceState = ({ name, running, enabled }: UnitSettingsWithoutContent) => ({
+  name,
+  running,
+  enabled,
+  masked: null,
+});
 
 /**
  * Predicts the unit's state after its file is written. A new unit file makes the unit exist, whereas a drop-in does
  * not.
  */
-const predictUnitFacts = ({ drop_in }: Unit, unit: ServiceFacts): ServiceFacts =>
+const predictUnitFacts = ({ drop_in }: UnitSettingsWithoutContent, unit: ServiceFacts): ServiceFacts =>
   drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;
 
-function checkUnit(settings: Unit, facts: UnitFacts): Problems {
+function checkUnit(settings: UnitSettingsWithoutContent, facts: UnitFacts): Problems {
   const error = checkUnitFiles(settings.name, facts);
   return error ? [error] : checkService(serviceState(settings), predictUnitFacts(settings, facts.unit!));
 }
 
 function warnOfUnknownUnit(
-  { name, drop_in }: Unit,
+  { name, drop_in }: UnitSettingsWithoutContent,
   { unit }: UnitFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {
@@ -189,7 +194,10 @@ function warnOfUnknownUnit(
   ];
 }
 
-function describeOverride({ drop_in }: Unit, { unit, files: [file] }: UnitFacts): readonly string[] {
+function describeOverride(
+  { drop_in }: UnitSettingsWithoutContent,
+  { unit, files: [file] }: UnitFacts,
+): readonly string[] {
   const overrides = drop_in === null && unit?.exists === true && file?.content === undefined;
   return overrides ? ["overrides an existing unit with the same name"] : [];
 }
@@ -215,7 +223,7 @@ function installUnit({
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
 
-function removeUnit(prior: Unit, { files: [file] }: UnitFacts): readonly Operation[] {
+function removeUnit(prior: UnitSettingsWithoutContent, { files: [file] }: UnitFacts): readonly Operation[] {
   if (file?.content === undefined) return [];
   if (prior.drop_in === null) return [removeUnits([prior.name])];
   const directory = `${unitDirectory}/${prior.name}.d`;

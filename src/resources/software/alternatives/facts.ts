@@ -31,11 +31,11 @@ export interface AlternativesFacts {
   readonly names: readonly string[];
 }
 
-export type AlternativesSubject = readonly [name: string, path: string];
+export type AlternativesQueryKey = readonly [name: string, path: string];
 
 export const alternativesFacts: FactQuery<
   AlternativesFacts,
-  AlternativesSubject,
+  AlternativesQueryKey,
   Planned<AlternativesSettings>
 > = {
   subject: ({ name, path }) => [name, definiteValue(path) ?? ""],

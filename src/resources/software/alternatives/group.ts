@@ -1,6 +1,6 @@
 /** @module Parses the administrative file of an alternatives group. */
 /** A program that is registered in an alternatives group. */
-export interface Candidate {
+export interface RegisteredAlternative {
   readonly priority: number;
   /** The targets of the follower links, keyed by link path. */
   readonly followers: Readonly<Record<string, string>>;
@@ -12,7 +12,7 @@ export interface AlternativesGroup {
   /** The names of the follower links, keyed by link path. */
   readonly followerNames: ReadonlyMap<string, string>;
   /** The registered alternatives, keyed by program path. */
-  readonly candidates: ReadonlyMap<string, Candidate>;
+  readonly candidates: ReadonlyMap<string, RegisteredAlternative>;
 }
 
 /**
@@ -25,7 +25,7 @@ export function parseGroup([mode, link = "", ...rest]: readonly string[]): Alter
   let i = 0;
   for (; rest[i]; i += 2) followerNames.set(rest[i + 1] ?? "", rest[i]!);
   const links = [...followerNames.keys()];
-  const candidates = new Map<string, Candidate>();
+  const candidates = new Map<string, RegisteredAlternative>();
   for (i++; rest[i]; i += 2 + links.length) {
     const targets = links
       .map((one, n) => [one, rest[i + 2 + n] ?? ""] as const)

@@ -45,7 +45,7 @@ export interface ArchiveFacts {
   readonly realId?: string | undefined;
 }
 
-export type ArchiveSubject = readonly [manifestName: string, path: string, hostSource: string, name: string];
+export type ArchiveQueryKey = readonly [manifestName: string, path: string, hostSource: string, name: string];
 
 /** Returns `PATH`, or `PATH:NAME` for an archive with a name. */
 export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" | "name">): string =>
@@ -75,7 +75,7 @@ part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAM
 
 const functions = lines([reportLocation, statListedFunction, raw(factsLibrary), raw("set --")]);
 
-export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<ArchiveSettings>> = {
+export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<ArchiveSettings>> = {
   subject: (settings) => [
     createHash("sha256").update(archiveId(settings)).digest("hex").slice(0, 24),
     settings.path,

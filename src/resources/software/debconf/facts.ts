@@ -30,16 +30,16 @@ export interface DebconfFacts {
    * The package's templates, keyed by name. They are read only during a plan, and the map is empty if the package is
    * not installed.
    */
-  readonly templates?: ReadonlyMap<string, Paragraph>;
+  readonly templates?: ReadonlyMap<string, DebconfRecord>;
 }
 
-type Paragraph = Readonly<Record<string, string | undefined>>;
+type DebconfRecord = Readonly<Record<string, string | undefined>>;
 
-function parseParagraphs(text: string, key: string): ReadonlyMap<string, Paragraph> {
+function parseParagraphs(text: string, key: string): ReadonlyMap<string, DebconfRecord> {
   const paragraphs = text
     .split(/\n\n+/)
     .map(
-      (part): Paragraph =>
+      (part): DebconfRecord =>
         Object.fromEntries([...part.matchAll(/^([\w-]+): ?(.*)$/gm)].map(([, name, value]) => [name, value])),
     );
   return new Map(paragraphs.flatMap((one) => (one[key] === undefined ? [] : [[one[key], one]])));

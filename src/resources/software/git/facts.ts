@@ -42,7 +42,7 @@ export interface GitFacts extends ResolvedDirectory {
   /** Whether the path is a file, or a non-empty directory that is not a checkout. */
   readonly isOccupied: boolean;
   /** The state of the checkout, or undefined if no commit is checked out. */
-  readonly checkout?: Checkout;
+  readonly checkout?: GitCheckoutStatus;
   /**
    * The commits of the remote repository, keyed by full reference name. It is set only if the repository was queried
    * successfully.
@@ -50,9 +50,9 @@ export interface GitFacts extends ResolvedDirectory {
   readonly remote?: ReadonlyMap<string, string>;
 }
 
-export type GitSubject = readonly [path: string, owner: string];
+export type GitQueryKey = readonly [path: string, owner: string];
 
-export interface Checkout {
+export interface GitCheckoutStatus {
   readonly url: string;
   readonly commit: string;
   readonly branch: string | null;
@@ -137,7 +137,7 @@ c3x_checkout() (
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
 
-export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
+export const gitFacts: FactQuery<GitFacts, GitQueryKey, Planned<GitSettings>> = {
   subject: ({ path, owner }) => [removeExtraSlashes(path), definiteValue(owner) ?? ""],
   buildScript: (subjects) =>
     buildRecordsScript(
@@ -172,7 +172,7 @@ function parseGitFacts(record: Sections): ReadResult<GitFacts> {
   );
 }
 
-function parseCheckout(printed: readonly string[]): Checkout | undefined {
+function parseCheckout(printed: readonly string[]): GitCheckoutStatus | undefined {
   const all = (pattern: RegExp) => printed.flatMap((line) => pattern.exec(line)?.[1] ?? []);
   const [commit] = all(/^# branch\.oid (.*)/);
   if (!isCommit(commit)) return undefined;

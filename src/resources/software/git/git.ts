@@ -55,7 +55,7 @@ import { asOwnerFunctions, describeOwnerMismatch, runAsOwner, warnAboutOwner } f
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
 import {
-  type Checkout,
+  type GitCheckoutStatus,
   type GitFacts,
   gitEnvironment,
   gitFacts,
@@ -140,7 +140,7 @@ function describeChanges(
 }
 
 const listDrift = (
-  checkout: Checkout,
+  checkout: GitCheckoutStatus,
   settings: Pick<Stored<GitSettings>, "owner" | "local_changes" | "submodules">,
 ): readonly string[] => [
   ...describeOwnerMismatch(settings.owner, checkout.owner),
@@ -252,7 +252,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   ];
 }
 
-const isUpToDate = (checkout: Checkout, desired: Desired<GitSettings>): boolean =>
+const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>): boolean =>
   (["url", "commit", "branch"] as const).every((name) => checkout[name] === desired[name]) &&
   (desired.modified === null || listDrift(checkout, desired).length === 0);
 

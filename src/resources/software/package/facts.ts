@@ -25,18 +25,18 @@ import {
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
 import { createDnfManager } from "./dnf/dnf.ts";
-import type { Inventory, PackageChange, PackageManager } from "./manager.ts";
+import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import { pacman } from "./pacman/pacman.ts";
 import { findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import { parseSimulation, querySimulation, type Simulation } from "./transaction.ts";
+import { parseSimulation, querySimulation, type TransactionSimulation } from "./transaction.ts";
 import { zypper } from "./zypper/zypper.ts";
 
-export interface PackageFacts extends Inventory {
+export interface PackageFacts extends InstalledPackageSnapshot {
   readonly manager: PackageManager;
   /** The simulated side effects of the pending change. It is unset if no simulation was run. */
-  readonly simulation?: Simulation;
+  readonly simulation?: TransactionSimulation;
 }
 
 export const managers: readonly PackageManager[] = [
@@ -78,7 +78,7 @@ export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<Pa
   },
 };
 
-function collectRealNames(packages: Inventory["packages"]): RealNames | undefined {
+function collectRealNames(packages: InstalledPackageSnapshot["packages"]): RealNames | undefined {
   const named = [...packages].flatMap(([queriedNames, { realName }]) =>
     realName === undefined ? [] : [[queriedNames, realName] as const],
   );

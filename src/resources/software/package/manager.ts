@@ -39,7 +39,7 @@ export const absentPackage: PackageState = { state: "absent", version: null, hel
 export const stripArchitecture = (name: string): string => name.split(":", 1)[0]!;
 
 /** The state of the queried packages and of the package database. */
-export interface Inventory {
+export interface InstalledPackageSnapshot {
   /** Whether an earlier installation was interrupted and must be completed before any other change. */
   readonly interrupted: boolean;
   readonly packages: ReadonlyMap<string, PackageState>;
@@ -71,7 +71,7 @@ export interface LockWaitOptions {
  * `c3x_try COMMAND…` (see `with-lock.ts`) and {@link PackageManager.functions}. `$c3x_plans` is non-empty during a
  * plan.
  */
-export interface Transaction {
+export interface PackageTransactionScripts {
   /**
    * Succeeds if all packages exist, and otherwise prints the first unknown name to stderr. If this is unset, the other
    * scripts report unknown names.
@@ -92,14 +92,14 @@ export interface Transaction {
    * A fast path that skips the separate dry run. It is set if the package manager can refuse unsafe changes by itself,
    * as with `apt-get --no-remove`. A successful simulation then also proves that the packages exist.
    */
-  readonly guarded?: GuardedCommand;
+  readonly guarded?: SelfCheckingPackageCommand;
 }
 
 /**
  * A command that relies on the package manager's own safety checks. It avoids running `checkNames` and `simulate`, each
  * of which reads all package lists.
  */
-export interface GuardedCommand {
+export interface SelfCheckingPackageCommand {
   /** Performs the change only if all packages exist, no package is removed, and no held package changes. */
   readonly apply: Script;
   /**
@@ -124,7 +124,7 @@ export interface PackageManager {
    *
    * @throws ResponseError if the output is incomplete or malformed
    */
-  readonly parse: (output: string, names: readonly string[]) => Inventory;
+  readonly parse: (output: string, names: readonly string[]) => InstalledPackageSnapshot;
   /**
    * Returns a script that lists the providers of packages that are not installed. If `available` is true, it also lists
    * the versions that can be installed.
@@ -135,14 +135,14 @@ export interface PackageManager {
    *
    * @throws ResponseError if the output is incomplete or malformed
    */
-  readonly parseDetails: (output: string, inventory: Inventory) => Inventory;
+  readonly parseDetails: (output: string, inventory: InstalledPackageSnapshot) => InstalledPackageSnapshot;
   /**
    * Prints the name of every package in the host's package lists, one per line. It requires {@link functions}, and is
    * unset if the package manager has no such command.
    */
   readonly allNames?: Script;
   /** The patterns that classify the result of a package manager command. */
-  readonly lock: ResultPatterns;
+  readonly lock: CommandResultPatterns;
   /** The shell functions that the other scripts of this package manager call. */
   readonly functions: Script;
   /**
@@ -150,8 +150,8 @@ export interface PackageManager {
    * packages.
    */
   readonly repair?: Script;
-  readonly lists: PackageLists;
-  readonly transaction: (change: PackageChange) => Transaction;
+  readonly lists: PackageListUpdater;
+  readonly transaction: (change: PackageChange) => PackageTransactionScripts;
   readonly hold: (names: readonly string[]) => Script;
   readonly unhold: (names: readonly string[]) => Script;
   /**
@@ -162,7 +162,7 @@ export interface PackageManager {
 }
 
 /** Shell `case` patterns that classify the result of a command. They are matched against the string `STATUS OUTPUT`. */
-export interface ResultPatterns {
+export interface CommandResultPatterns {
   /** Matches a command that failed because another process holds the lock. */
   readonly locked: Script;
   /** Matches a command that succeeded. The default matches exit status 0. */
@@ -174,7 +174,7 @@ export interface ResultPatterns {
 }
 
 /** Describes how to update a package manager's package lists and how to check their age. */
-export interface PackageLists {
+export interface PackageListUpdater {
   /** The path of a file whose modification time is the time of the last complete update. */
   readonly stamp: string;
   /**

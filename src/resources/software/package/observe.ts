@@ -1,6 +1,6 @@
 /** @module Converts the state of packages on the host into values of the step's settings. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
-import type { Inventory, PackageState } from "./manager.ts";
+import type { InstalledPackageSnapshot, PackageState } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
 import { matchesVersion } from "./schema.ts";
@@ -26,7 +26,7 @@ export function isInState(state: Planned<PackageSettings>["state"], packageState
  */
 export function observePackages(
   settings: Stored<PackageSettings>,
-  { packages }: Inventory,
+  { packages }: InstalledPackageSnapshot,
 ): PartialValues<PackageSettings> {
   const states = [...packages.values()];
   const drifted = [...packages]
@@ -76,7 +76,7 @@ const observeVersion = (wanted: string | null, version: string | null): string |
 /** Returns the names of the packages that are missing or have a different version than the configured one. */
 export function listPackagesToInstall(
   planned: Planned<PackageSettings>,
-  { packages }: Inventory,
+  { packages }: InstalledPackageSnapshot,
 ): readonly string[] {
   return getPackageNames(planned).filter((name) => {
     const packageState = packages.get(name)!;

@@ -1,11 +1,11 @@
 /** @module Determines the package change that a host needs, and the holds that block it. */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import type { Inventory, PackageChange } from "./manager.ts";
+import type { InstalledPackageSnapshot, PackageChange } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import { isInState, listPackagesToInstall } from "./observe.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { Simulation } from "./transaction.ts";
+import type { TransactionSimulation } from "./transaction.ts";
 
 /**
  * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a
@@ -13,7 +13,7 @@ import type { Simulation } from "./transaction.ts";
  */
 export function findRequiredChange(
   planned: Planned<PackageSettings>,
-  facts: Inventory,
+  facts: InstalledPackageSnapshot,
 ): PackageChange | undefined {
   const removes = isRemoval(planned);
   const names = removes
@@ -36,8 +36,8 @@ export function findRequiredChange(
  */
 export function findMatchingSimulation(
   planned: Planned<PackageSettings>,
-  facts: Inventory & { readonly simulation?: Simulation },
-): Simulation | undefined {
+  facts: InstalledPackageSnapshot & { readonly simulation?: TransactionSimulation },
+): TransactionSimulation | undefined {
   const { simulation, packages } = facts;
   const names = findRequiredChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
   const isKnown = isRemoval(planned) || names.every((name) => packages.get(name)!.available?.length !== 0);
@@ -53,7 +53,7 @@ export function findMatchingSimulation(
 export function findExternalHolds(
   planned: Planned<PackageSettings>,
   change: PackageChange,
-  facts: Inventory,
+  facts: InstalledPackageSnapshot,
   prior: Stored<PackageSettings> | undefined,
 ): readonly string[] {
   if (typeof planned.hold === "boolean" || prior?.hold === true) return [];
@@ -74,7 +74,7 @@ export const describeExternalHolds = (
 /** Returns the packages to mark as manually installed. For a virtual package, these are its providers. */
 export function listPackagesToMarkManual(
   planned: Planned<PackageSettings>,
-  facts: Inventory,
+  facts: InstalledPackageSnapshot,
   change: PackageChange | undefined,
 ): readonly string[] {
   if (planned.automatic !== false || isRemoval(planned)) return [];

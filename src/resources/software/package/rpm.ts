@@ -2,7 +2,12 @@
  * @module Queries the RPM database on behalf of dnf, yum and zypper. See "Query options" and "--queryformat" in rpm(8).
  */
 import { ResponseError, type Script, script } from "../../framework/index.ts";
-import { absentPackage, type Inventory, type PackageState, stripArchitecture } from "./manager.ts";
+import {
+  absentPackage,
+  type InstalledPackageSnapshot,
+  type PackageState,
+  stripArchitecture,
+} from "./manager.ts";
 
 /** Converts a name with an architecture to RPM's syntax, so that `glibc:i686` becomes `glibc.i686`. */
 export const toRpmName = (name: string): string => name.replace(":", ".");
@@ -79,9 +84,9 @@ export interface AvailablePackage {
  */
 export function parseRpmDetails(
   output: string,
-  inventory: Inventory,
+  inventory: InstalledPackageSnapshot,
   parseListing: (listed: string) => readonly AvailablePackage[],
-): Inventory {
+): InstalledPackageSnapshot {
   const parts = /^providers\n([\s\S]*?)^(?:reasons\n[\s\S]*?^)?available\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("the package manager did not list the available packages");
   const [, providers, listed] = parts;

@@ -16,9 +16,9 @@ import {
 } from "../../framework/index.ts";
 import { getNameSetting, getPackageNames } from "./names.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { PackageEffect, Simulation } from "./transaction.ts";
+import type { PackageSideEffect, TransactionSimulation } from "./transaction.ts";
 
-const getEffects = (simulation: Simulation | undefined): readonly PackageEffect[] =>
+const getEffects = (simulation: TransactionSimulation | undefined): readonly PackageSideEffect[] =>
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
 
 /**
@@ -27,7 +27,7 @@ const getEffects = (simulation: Simulation | undefined): readonly PackageEffect[
  * @param allowed names and patterns of the packages that may be removed
  */
 export function listSideEffects(
-  simulation: Simulation | undefined,
+  simulation: TransactionSimulation | undefined,
   allowed: readonly string[],
 ): SideEffects | undefined {
   if (simulation === undefined || "impossible" in simulation) return undefined;
@@ -41,7 +41,7 @@ export function listSideEffects(
   };
 }
 
-function describeEffect(effect: PackageEffect): string {
+function describeEffect(effect: PackageSideEffect): string {
   switch (effect.action) {
     case "install":
       return `installs ${effect.name} ${effect.version}`.trimEnd();
@@ -56,7 +56,7 @@ function describeEffect(effect: PackageEffect): string {
   }
 }
 
-const listRemovedPackages = (simulation: Simulation | undefined): readonly string[] =>
+const listRemovedPackages = (simulation: TransactionSimulation | undefined): readonly string[] =>
   getEffects(simulation).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
 
 type RemovalPermissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
@@ -91,7 +91,7 @@ export const matchesAnyPattern = (patterns: readonly string[], name: string): bo
  */
 export function checkSideEffects(
   planned: Planned<PackageSettings>,
-  simulation: Simulation | undefined,
+  simulation: TransactionSimulation | undefined,
   { named }: PlannedRemovals,
   hasOtherChanges: boolean,
 ): readonly Diagnostic[] {

@@ -7,23 +7,28 @@
  */
 
 import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
-import type { GuardedCommand, LockWaitOptions, PackageChange, PackageManager } from "./manager.ts";
+import type {
+  LockWaitOptions,
+  PackageChange,
+  PackageManager,
+  SelfCheckingPackageCommand,
+} from "./manager.ts";
 import sideEffectsLibrary from "./side-effects.sh";
 import { requireRootScript, tryWithLock } from "./with-lock.ts";
 
 /** A side effect of a package change on another package, such as installing a dependency. */
-export type PackageEffect =
+export type PackageSideEffect =
   | { readonly action: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
   | { readonly action: "change"; readonly name: string; readonly from: string; readonly to: string }
   | { readonly action: "held"; readonly name: string };
 
 /** The result of simulating a change: either its side effects, or the package manager's reason why it is impossible. */
-export type Simulation = {
+export type TransactionSimulation = {
   /** The names of the packages in the simulated change. */
   readonly of: readonly string[];
   /** Available packages with similar names. They are listed only if the change is impossible. */
   readonly similar?: readonly string[];
-} & ({ readonly effects: readonly PackageEffect[] } | { readonly impossible: string });
+} & ({ readonly effects: readonly PackageSideEffect[] } | { readonly impossible: string });
 
 /**
  * The exit status of `side-effects.sh` if a change has side effects that are not allowed. This failure is not retried
@@ -101,7 +106,7 @@ echo simulated`;
  *
  * @throws ResponseError if the output contains no simulation result
  */
-export function parseSimulation(output: string): Simulation {
+export function parseSimulation(output: string): TransactionSimulation {
   const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(output)?.[1];
   if (reported === undefined)
     throw new ResponseError("the package manager did not return the result of the simulation");
@@ -115,7 +120,12 @@ export function parseSimulation(output: string): Simulation {
   return { of, effects: rows.flatMap(parseEffect) };
 }
 
-function parseEffect([action, name = "", one = "", two = ""]: readonly string[]): readonly PackageEffect[] {
+function parseEffect([
+  action,
+  name = "",
+  one = "",
+  two = "",
+]: readonly string[]): readonly PackageSideEffect[] {
   switch (action) {
     case "install":
     case "remove":
@@ -181,7 +191,7 @@ c3x_attempt() {
 const tryGuarded = ({
   apply,
   refused,
-}: GuardedCommand): Script => script`c3x_first=$({ ${apply}; } 2>&1) && return
+}: SelfCheckingPackageCommand): Script => script`c3x_first=$({ ${apply}; } 2>&1) && return
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 

@@ -22,7 +22,7 @@ import factsLibrary from "./facts.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
 import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
 
-export interface EnvironmentFacts extends ResolvedDirectory {
+export interface VirtualenvFacts extends ResolvedDirectory {
   /**
    * The state of the environment. `broken` means that its interpreter is missing or now has a different version.
    * `occupied` means that the path contains other files.
@@ -36,7 +36,7 @@ export interface EnvironmentFacts extends ResolvedDirectory {
   readonly otherInterpreters: readonly string[] | undefined;
 }
 
-export type EnvironmentSubject = readonly [
+export type VirtualenvQueryKey = readonly [
   path: string,
   python: string,
   requirementsFile: string,
@@ -46,8 +46,8 @@ export type EnvironmentSubject = readonly [
 const functions = lines([reportLocation, reportOwner, raw(newestRequirementsLibrary), raw(factsLibrary)]);
 
 export const environmentFacts: FactQuery<
-  EnvironmentFacts,
-  EnvironmentSubject,
+  VirtualenvFacts,
+  VirtualenvQueryKey,
   Planned<EnvironmentSettings>
 > = {
   subject: (settings) => [
@@ -64,7 +64,7 @@ export const environmentFacts: FactQuery<
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseEnvironmentFacts),
 };
 
-function parseEnvironmentFacts(record: Sections): ReadResult<EnvironmentFacts> {
+function parseEnvironmentFacts(record: Sections): ReadResult<VirtualenvFacts> {
   if (record.has("hidden"))
     return unreadable("is in a directory that the user cannot access", "search-denied");
   const projects = record.all("project").flatMap((file) => {
@@ -83,7 +83,7 @@ function parseEnvironmentFacts(record: Sections): ReadResult<EnvironmentFacts> {
   return parseUnsafeLocation(record) ?? { state: "present", facts };
 }
 
-function parseCondition(record: Sections): EnvironmentFacts["condition"] {
+function parseCondition(record: Sections): VirtualenvFacts["condition"] {
   if (record.has("environment")) return record.has("broken") ? "broken" : "working";
   return record.has("occupied") ? "occupied" : "absent";
 }

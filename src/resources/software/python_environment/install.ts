@@ -9,7 +9,7 @@ import newestRequirementsLibrary from "./newest-requirements.sh";
 import type { EnvironmentSettings } from "./schema.ts";
 import { requireTrustedEnvironment, requireTrustedReferences, requireTrustedSettings } from "./trust.ts";
 
-export interface EnvironmentChange {
+export interface VirtualenvChange {
   /**
    * How to change the virtual environment itself. `configure` rewrites `pyvenv.cfg` and keeps the packages. `switch`
    * handles a new interpreter setting: it rebuilds the environment, unless the setting resolves to the same binary.
@@ -42,7 +42,7 @@ Builder(symlinks=True).create(sys.argv[1])`;
  * would run `python -m ensurepip` inside the environment (CPython gh-98251). That command imports from the working
  * directory, so another user's data directory named `html` would shadow the standard module.
  */
-function buildVenvScript(desired: Desired<EnvironmentSettings>, action: EnvironmentChange["venv"]): Script {
+function buildVenvScript(desired: Desired<EnvironmentSettings>, action: VirtualenvChange["venv"]): Script {
   const options = desired.system_site_packages ? ["--system-site-packages"] : [];
   const { python } = desired;
   const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
@@ -68,7 +68,7 @@ rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make
 }
 
 /** Returns a script that prepares the environment, and then installs and uninstalls its packages. */
-export function installEnvironment(desired: Desired<EnvironmentSettings>, change: EnvironmentChange): Script {
+export function installEnvironment(desired: Desired<EnvironmentSettings>, change: VirtualenvChange): Script {
   const { requirements_file: file, index_url: index } = desired;
   const links = desired.find_links ?? [];
   const packages = desired.packages ?? [];

@@ -36,12 +36,11 @@ import {
 } from "../../framework/index.ts";
 import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
-import { type EnvironmentFacts, environmentFacts } from "./facts.ts";
-import { type EnvironmentChange, emptyEnvironment, installEnvironment } from "./install.ts";
+import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
+import { emptyEnvironment, installEnvironment, type VirtualenvChange } from "./install.ts";
 import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
 
-const exists = ({ condition }: EnvironmentFacts): boolean =>
-  condition === "working" || condition === "broken";
+const exists = ({ condition }: VirtualenvFacts): boolean => condition === "working" || condition === "broken";
 
 export const pythonEnvironmentKind = defineStep({
   name: "python_environment",
@@ -87,7 +86,7 @@ export const pythonEnvironmentKind = defineStep({
 });
 
 const listDrift = (
-  { condition, versions, hasNewerRequirements, owner }: EnvironmentFacts,
+  { condition, versions, hasNewerRequirements, owner }: VirtualenvFacts,
   settings: Pick<Stored<EnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
   ...describeOwnerMismatch(settings.owner, owner),
@@ -116,7 +115,7 @@ function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
 function checkPathAndInterpreter({
   planned: { path, python },
   facts: { condition, otherInterpreters },
-}: PreconditionRequest<EnvironmentSettings, EnvironmentFacts>): Problems {
+}: PreconditionRequest<EnvironmentSettings, VirtualenvFacts>): Problems {
   if (condition === "occupied")
     return [pathConflictWarning(`${path} is neither a virtual environment nor an empty directory`)];
   if (otherInterpreters === undefined || python instanceof Unknown) return [];
@@ -132,8 +131,8 @@ function checkPathAndInterpreter({
 }
 
 function chooseVenvChange(
-  request: ApplyRequest<EnvironmentSettings, EnvironmentFacts>,
-): EnvironmentChange["venv"] {
+  request: ApplyRequest<EnvironmentSettings, VirtualenvFacts>,
+): VirtualenvChange["venv"] {
   const {
     desired,
     prior,
@@ -145,9 +144,7 @@ function chooseVenvChange(
   return isEdited(request, ["system_site_packages"]) ? "configure" : "keep";
 }
 
-function applyEnvironment(
-  request: ApplyRequest<EnvironmentSettings, EnvironmentFacts>,
-): readonly Operation[] {
+function applyEnvironment(request: ApplyRequest<EnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
   const { desired, prior, facts } = request;
   const { path } = desired;
   if (
@@ -182,7 +179,7 @@ function applyEnvironment(
 function deleteEnvironment({
   prior: { path },
   facts,
-}: DeleteRequest<EnvironmentSettings, EnvironmentFacts>): readonly Operation[] {
+}: DeleteRequest<EnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
   if (!exists(facts)) return [];
   const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
 name=\${PWD##*/}

@@ -21,18 +21,18 @@ export interface RepositoryFacts {
   readonly keySha256: string | null;
 }
 
-export type RepositorySubject = { readonly name: string; readonly key_name: string | null };
+export type RepositoryQueryKey = { readonly name: string; readonly key_name: string | null };
 
 /**
  * Returns the repository's file paths for every package manager. All of them are read, because the host's package
  * manager is detected in the same query.
  */
-const listCandidatePaths = (subject: RepositorySubject): readonly string[] =>
+const listCandidatePaths = (subject: RepositoryQueryKey): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 
 export const repositoryFacts = defineTextQuery<
   RepositoryFacts,
-  RepositorySubject,
+  RepositoryQueryKey,
   string,
   Planned<RepositorySettings>
 >({

@@ -18,7 +18,7 @@ import type { definitionSettings, keySettings, RepositorySettings } from "./sche
 type Repository = Settings<RepositorySettings>;
 
 /** The settings that determine the paths of a repository's files. */
-type FileNames = Pick<Repository, "name" | "key_name">;
+type RepositoryFileNameSettings = Pick<Repository, "name" | "key_name">;
 
 /** The settings that determine the text of a repository's definition. */
 export type RepositoryDefinition = Pick<
@@ -28,8 +28,8 @@ export type RepositoryDefinition = Pick<
 
 /** Describes how one package manager stores, activates and verifies a repository. */
 export interface RepositoryFormat {
-  readonly path: (settings: FileNames) => string;
-  readonly keyPath: (settings: FileNames) => string;
+  readonly path: (settings: RepositoryFileNameSettings) => string;
+  readonly keyPath: (settings: RepositoryFileNameSettings) => string;
   /**
    * Renders the repository file without its `enabled` field. That field is added separately, because its drift may be
    * ignored.
@@ -114,7 +114,7 @@ c3x_apt -o ${`Dir::Etc::sourcelist=${apt.path(settings)}`} -o Dir::Etc::sourcepa
 case $c3x_out in *"doesn't have the component"* | *'Failed to fetch'*) c3x_print_output "$c3x_out"; false ;; esac`,
 };
 
-const rpmKeyPath = ({ name }: FileNames): string => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${name}`;
+const rpmKeyPath = ({ name }: RepositoryFileNameSettings): string => `/etc/pki/rpm-gpg/RPM-GPG-KEY-${name}`;
 
 const rpmFormat = (
   directory: string,

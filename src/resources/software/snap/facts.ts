@@ -27,7 +27,7 @@ export interface SnapFacts {
   readonly installed: InstalledSnap | undefined;
 }
 
-export type SnapSubject = readonly [name: string, withOptions: boolean];
+export type SnapQueryKey = readonly [name: string, withOptions: boolean];
 
 /**
  * A script that lists the installed snaps. It checks for the snapd socket first, because `snap` would wait for it for
@@ -45,7 +45,7 @@ const queryOptions = (name: string) => script`case $list in *${`\n${name} `}*)
   c3x_section options "$options"
 esac`;
 
-export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>> = {
+export const snapFacts: FactQuery<SnapFacts, SnapQueryKey, Planned<SnapSettings>> = {
   subject: (settings) => [settings.name, settings.options !== null],
   hidesResponse: true,
   buildScript: (subjects) =>

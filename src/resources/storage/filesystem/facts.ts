@@ -13,13 +13,18 @@ import {
   type Sections,
   script,
 } from "../../framework/index.ts";
-import { type Device, mebibyte, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import {
+  type BlockDeviceProbeResult,
+  mebibyte,
+  parseDevice,
+  probeFunction,
+} from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import { formats } from "./formats.ts";
 import type { FilesystemSettings } from "./schema.ts";
 
 export interface FilesystemFacts extends DeviceFacts {
-  readonly device: Exclude<Device, { state: "unknown" }>;
+  readonly device: Exclude<BlockDeviceProbeResult, { state: "unknown" }>;
   /** The file system types whose mkfs program is installed on the host. */
   readonly available: readonly string[];
   /** Whether the device is larger than its file system. The sizes are measured only if `grow` is set. */
@@ -32,7 +37,7 @@ export interface FilesystemFacts extends DeviceFacts {
  * The device to query, and the type of its file system. The type is given only if the file system's size must be
  * measured, and is empty otherwise.
  */
-export type FilesystemSubject = readonly [device: string, measured: string];
+export type FilesystemQueryKey = readonly [device: string, measured: string];
 
 /**
  * The number of unused bytes above which a file system is grown. File systems cannot use a remainder that is too small
@@ -40,7 +45,7 @@ export type FilesystemSubject = readonly [device: string, measured: string];
  */
 const growthThreshold = 64 * mebibyte;
 
-export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Planned<FilesystemSettings>> = {
+export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemQueryKey, Planned<FilesystemSettings>> = {
   subject: ({ device, type, grow }) => [device, grow === true && typeof type === "string" ? type : ""],
   buildScript: (subjects) =>
     buildSectionsScript(script`${probeFunction}
@@ -67,7 +72,7 @@ ${lines(subjects.flatMap(buildSizeQuery))}`),
   },
 };
 
-function buildSizeQuery([device, type]: FilesystemSubject): readonly Script[] {
+function buildSizeQuery([device, type]: FilesystemQueryKey): readonly Script[] {
   const growth = formats[type]?.growth;
   if (growth === undefined) return [];
   return [

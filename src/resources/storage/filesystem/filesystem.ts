@@ -32,7 +32,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
-import { type Device, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
+import { type BlockDeviceProbeResult, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
@@ -222,7 +222,12 @@ function eraseFilesystem({
   return [warnIfInFstab(path), deviceOperation(path, device, "erase", erase)];
 }
 
-const deviceOperation = (path: string, probed: Device, verb: string, body: Script): Operation =>
+const deviceOperation = (
+  path: string,
+  probed: BlockDeviceProbeResult,
+  verb: string,
+  body: Script,
+): Operation =>
   slowScript(
     `${verb} the file system on ${path}`,
     script`${requireTrustedPath(path)}

@@ -5,7 +5,7 @@
 import { type Script, script } from "../../framework/index.ts";
 
 /** The commands and limits of one file system type. */
-export interface Format {
+export interface FilesystemTypeCommands {
   /** The name of the package that provides the file system's tools. */
   readonly package: string;
   /** The option of mkfs that sets the label. */
@@ -27,7 +27,7 @@ export interface Format {
 
 const requireMounted = script`[ -n "$point" ] || { echo 'this file system must be mounted before it can be grown' >&2; exit 1; }`;
 
-const ext: Format = {
+const ext: FilesystemTypeCommands = {
   package: "e2fsprogs",
   labelOption: "-L",
   maxLabelLength: 16,
@@ -42,7 +42,7 @@ resize2fs "$device"`,
   },
 };
 
-export const formats: Readonly<Record<string, Format>> = {
+export const formats: Readonly<Record<string, FilesystemTypeCommands>> = {
   ext2: ext,
   ext3: ext,
   ext4: ext,

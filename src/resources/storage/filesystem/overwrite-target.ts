@@ -16,7 +16,7 @@ import {
   type Planned,
   type PlanRequest,
 } from "../../framework/index.ts";
-import type { Device } from "../shared/block-devices.ts";
+import type { BlockDeviceProbeResult } from "../shared/block-devices.ts";
 import type { FilesystemFacts } from "./facts.ts";
 import type { FilesystemSettings } from "./schema.ts";
 
@@ -24,7 +24,7 @@ const none = "none";
 
 const describeTarget = (
   { type, overwrite }: Pick<Planned<FilesystemSettings>, "type" | "overwrite">,
-  device: Device,
+  device: BlockDeviceProbeResult,
 ): string =>
   device.state === "used" && device.type === overwrite && overwrite !== type ? `UUID=${device.uuid}` : none;
 
@@ -45,7 +45,7 @@ export function predictOverwriteTarget({
 /** Returns an error if the device now contains different data than the plan showed would be overwritten. */
 export function findOverwriteMismatch(
   desired: Desired<FilesystemSettings>,
-  device: Device,
+  device: BlockDeviceProbeResult,
 ): Diagnostic | undefined {
   const [planned, actual] = [desired.overwrite_target, describeTarget(desired, device)];
   if (planned === null || actual === none || actual === planned) return undefined;

@@ -10,7 +10,7 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import { type BlockDeviceProbeResult, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { LvmSettings } from "./schema.ts";
 
 /** An LVM volume group on the host. All sizes are in bytes. */
@@ -40,7 +40,7 @@ export interface LvmFacts {
   readonly installed: boolean;
   readonly groups: ReadonlyMap<string, VolumeGroup>;
   /** The configured devices, keyed by path. The `group` of an unused physical volume is empty. */
-  readonly devices: ReadonlyMap<string, Device | PhysicalVolume>;
+  readonly devices: ReadonlyMap<string, BlockDeviceProbeResult | PhysicalVolume>;
 }
 
 const reportOptions = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];

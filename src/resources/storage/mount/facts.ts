@@ -54,7 +54,7 @@ export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly types: readonly string[];
 }
 
-export type MountSubject = readonly [
+export type MountQueryKey = readonly [
   path: string,
   source: string,
   type: string,
@@ -74,7 +74,7 @@ function getSourceNode(source: string): string | undefined {
 /** Adds the source to the positional parameters, so that one `blkid` probes all sources. */
 const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$@" "$node"; fi`;
 
-function buildMountQuery([path, source, type, bind, hasOffset]: MountSubject) {
+function buildMountQuery([path, source, type, bind, hasOffset]: MountQueryKey) {
   const node = type.startsWith("fuse.") ? undefined : getSourceNode(source);
   return lines([
     script`c3x_read_mount_point ${[path, escapeField(path)]}`,
@@ -92,7 +92,7 @@ if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${
 
 const readMounts = memoizeParser((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
 
-export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<MountSettings>>({
+export const mountFacts = defineSystemQuery<MountFacts, MountQueryKey, Planned<MountSettings>>({
   subject: ({ path, source, type, options }) => [
     normalizeSlashes(path),
     definiteValue(source) ?? "",
@@ -144,14 +144,14 @@ export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<Mo
 });
 
 /** Returns the probe result for the source, or undefined if the source is neither a device nor an image file. */
-function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Sections): MountFacts["device"] {
+function findDevice([, source, , bind, hasOffset]: MountQueryKey, sections: Sections): MountFacts["device"] {
   if (bind || hasOffset) return undefined;
   if (sections.has(`missing ${source}`)) return { state: "missing" };
   const node = sections.get(`resolved ${source}`);
   return node !== undefined && sections.has(`node ${node}`) ? parseDevice(sections, node) : undefined;
 }
 
-function matchesSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
+function matchesSource(mount: LiveMount, subject: MountQueryKey, sections: Sections): boolean {
   const [path, source, wantedType, bind] = subject;
   const type = wantedType || mount.type;
   // An imported mount has no source yet, and the kernel may report the root device as /dev/root, which does not exist.

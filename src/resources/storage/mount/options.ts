@@ -3,10 +3,10 @@ import { findClosestName, splitWords } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { LiveMount } from "./fstab.ts";
 
-type Options = readonly string[];
+type MountOptionList = readonly string[];
 
 /** The flags that the kernel reports for every mount, each mapped to the options that clear it. */
-const flags: Readonly<Record<string, Options>> = {
+const flags: Readonly<Record<string, MountOptionList>> = {
   ro: ["rw"],
   nosuid: ["suid"],
   nodev: ["dev"],
@@ -28,25 +28,26 @@ const impliedFlags = new Map([
  * Returns whether the options set or clear a flag, or undefined if they do not mention it. The last matching option
  * wins.
  */
-export function getFlag(options: Options, flag: string): boolean | undefined {
+export function getFlag(options: MountOptionList, flag: string): boolean | undefined {
   const last = options
     .flatMap((one) => impliedFlags.get(one) ?? one)
     .findLast((one) => one === flag || flags[flag]!.includes(one));
   return last === undefined ? undefined : last === flag;
 }
 
-export const isBind = (options: Options): boolean => options.includes("bind") || options.includes("rbind");
+export const isBind = (options: MountOptionList): boolean =>
+  options.includes("bind") || options.includes("rbind");
 
 /**
  * Removes the options that matter only at boot. In particular, `nofail` would make mount(8) report success for a
  * missing device.
  */
-export const effectiveOptions = (options: Options): Options =>
+export const effectiveOptions = (options: MountOptionList): MountOptionList =>
   options.filter((one) => !/^(?:defaults|auto|noauto|nofail|x-systemd\..*|comment=.*)$/.test(one));
 
 /** Returns whether two option lists are equivalent. Order matters only between options that contradict each other. */
-export function areSameOptions(a: Options, b: Options): boolean {
-  const meaning = (options: Options) => [
+export function areSameOptions(a: MountOptionList, b: MountOptionList): boolean {
+  const meaning = (options: MountOptionList) => [
     ...Object.keys(flags).map((flag) => getFlag(options, flag)),
     ...options
       .filter((one) => one === "strictatime" || (one !== "defaults" && !flagOptions.has(one)))
@@ -56,14 +57,14 @@ export function areSameOptions(a: Options, b: Options): boolean {
 }
 
 /** Returns the options that are specific to the file system, without generic flags and boot options. */
-export const filesystemOptions = (options: Options): Options =>
+export const filesystemOptions = (options: MountOptionList): MountOptionList =>
   effectiveOptions(options).filter((one) => !flagOptions.has(one) && one !== "_netdev");
 
 /**
  * Returns whether the kernel may report a mount flag even though it is not configured. For example, bind mounts inherit
  * flags, FUSE adds some, and some file systems are always read-only.
  */
-const isImplicitFlag = (flag: string, options: Options, { type }: LiveMount): boolean =>
+const isImplicitFlag = (flag: string, options: MountOptionList, { type }: LiveMount): boolean =>
   isBind(options) ||
   type.startsWith("fuse") ||
   (flag === "ro" && /^(?:squashfs|iso9660|erofs|udf|cramfs|overlay)$/.test(type));
@@ -78,7 +79,7 @@ const maxPageBytes = 64 * 1024;
  * Only generic flags such as `ro` and the size of a tmpfs are compared. The kernel rewrites file-system-specific
  * options, so they cannot be compared reliably.
  */
-export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
+export function observeLiveOptions(wanted: MountOptionList, live: LiveMount): MountOptionList {
   let options = wanted;
   for (const [flag, opposites] of Object.entries(flags)) {
     const isSet = live.options.includes(flag);
@@ -103,7 +104,11 @@ export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
  *
  * @param previous the options that fstab contained before the change
  */
-export function remountOptions(wanted: Options, previous: Options, live: LiveMount): Options {
+export function remountOptions(
+  wanted: MountOptionList,
+  previous: MountOptionList,
+  live: LiveMount,
+): MountOptionList {
   const stays = (flag: string) =>
     live.options.includes(flag) && isImplicitFlag(flag, wanted, live) && getFlag(previous, flag) !== true;
   const named = Object.entries(flags).map(([flag, [opposite]]) =>
@@ -137,7 +142,7 @@ const lookalikes =
  * already in use on the host are assumed to be correct.
  */
 export function findMisspelledOptions(
-  options: Options,
+  options: MountOptionList,
   mounts: readonly LiveMount[],
 ): readonly (readonly [string, string])[] {
   const optionName = (option: string) => option.split("=")[0]!;

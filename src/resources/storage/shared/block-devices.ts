@@ -20,7 +20,7 @@ import {
 import probeLibrary from "./block-devices.sh";
 
 /** The result of probing a block device or image file. */
-export type Device =
+export type BlockDeviceProbeResult =
   | { readonly state: "missing" }
   | {
       readonly state: "unknown";
@@ -48,7 +48,7 @@ export type Device =
 export const probeFunction: Script = raw(probeLibrary);
 
 /** Returns the state of one device from the output of `c3x_probe_devices`. */
-export function parseDevice(sections: Sections, path: string): Device {
+export function parseDevice(sections: Sections, path: string): BlockDeviceProbeResult {
   const node = sections.get(`node ${path}`);
   if (node === "missing") return { state: "missing" };
   if (node === "denied")

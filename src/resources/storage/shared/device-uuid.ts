@@ -11,11 +11,11 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import type { Device } from "./block-devices.ts";
+import type { BlockDeviceProbeResult } from "./block-devices.ts";
 
 export interface DeviceFacts {
   /** The blkid result for the configured device, or undefined if the resource does not use a device. */
-  readonly device: Device | undefined;
+  readonly device: BlockDeviceProbeResult | undefined;
   /** The path of the device that now has the recorded UUID, if it is not the configured device. */
   readonly movedTo?: string | undefined;
 }
@@ -23,7 +23,7 @@ export interface DeviceFacts {
 /** The `uuid` attribute in the plan or the state. */
 type RecordedUuid = MaybeUnknown<string> | null;
 
-const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is string =>
+const lacksUuid = (device: BlockDeviceProbeResult | undefined, uuid: RecordedUuid): uuid is string =>
   typeof uuid === "string" &&
   uuid !== "" &&
   device !== undefined &&
@@ -34,7 +34,7 @@ const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is stri
  * Returns the UUID of the data on a device. Returns an empty string if the data has no UUID, and undefined if no data
  * was found.
  */
-const readUuid = (device: Device | undefined): string | undefined =>
+const readUuid = (device: BlockDeviceProbeResult | undefined): string | undefined =>
   device?.state === "used" || device?.state === "unknown" ? device.uuid : undefined;
 
 /**
@@ -90,7 +90,7 @@ export function describeUuidMismatch(
  * A UUID is needed only for unstable names such as `/dev/sdb`, so the result is null for files and stable names. This
  * also avoids false alarms for zram and randomly encrypted swap, which get a new UUID at every boot.
  */
-export function uuidToRecord(path: string, device: Device | undefined): string | null {
+export function uuidToRecord(path: string, device: BlockDeviceProbeResult | undefined): string | null {
   const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);
   const isFile = device?.state === "used" && device.isFile;
   return mayBeRenamed && !isFile ? readUuid(device) || null : null;
@@ -108,7 +108,7 @@ export function uuidAlias({ facts: { device } }: { readonly facts: DeviceFacts }
  * Returns a script that fails if the device no longer has the UUID that was probed. Run it immediately before changing
  * the device.
  */
-export const requireSameUuid = (path: string, device: Device): Script =>
+export const requireSameUuid = (path: string, device: BlockDeviceProbeResult): Script =>
   device.state !== "used" || device.uuid === ""
     ? raw("")
     : script`case $(blkid -p -s UUID -s PTUUID -o value ${path}) in

@@ -53,7 +53,10 @@ export const deviceMissing = bool({
     "Whether the disk recorded in the state is detached from the host. The value is true while it is detached, and null otherwise. The state keeps the disk's UUID in the meantime.",
 });
 
-type IdentitySettings = { readonly uuid: Attribute<string>; readonly identity_error: Attribute<string> };
+type DeviceIdentityAttributes = {
+  readonly uuid: Attribute<string>;
+  readonly identity_error: Attribute<string>;
+};
 
 /** The input of {@link DeviceChecks.findPreconditionError}. */
 export type DevicePreconditionRequest<S, F> = Pick<
@@ -101,7 +104,7 @@ const removalAdvice = `Nothing was removed. Remove this step from the state with
  * the UUID that is stored in the state.
  */
 export function defineStorageStep<
-  S extends SettingDeclarations & IdentitySettings,
+  S extends SettingDeclarations & DeviceIdentityAttributes,
   F,
   Q extends Plain,
   N extends string = never,
@@ -136,7 +139,7 @@ export function defineStorageStep<
   function planIdentity(typedDiff: SettingsDiff<S>): void {
     // TypeScript cannot resolve the types of single settings while `S` is a type parameter.
     const diff = typedDiff as unknown as SettingsDiff<
-      IdentitySettings & { device_missing: typeof deviceMissing }
+      DeviceIdentityAttributes & { device_missing: typeof deviceMissing }
     >;
     const problem = diff.get("identity_error");
     if (typeof problem === "string" && ![setting, ...resolvedBy].some((name) => typedDiff.hasChange(name)))
@@ -161,7 +164,11 @@ export function defineStorageStep<
         (read.exists?.(request) ?? true),
       differences: {
         ...read.differences,
-        identity_error: ({ found: { identity_error } }: { readonly found: Displayed<IdentitySettings> }) =>
+        identity_error: ({
+          found: { identity_error },
+        }: {
+          readonly found: Displayed<DeviceIdentityAttributes>;
+        }) =>
           typeof identity_error === "string"
             ? [{ text: `The device does not match the state. ${identity_error}` }]
             : [],
@@ -220,7 +227,7 @@ export function defineStorageStep<
           : defineHostCheck(kind, {
               // The casts are safe, because the prior state and the facts come from this resource type. The framework
               // only passes them around untyped.
-              object: prior as Stored<IdentitySettings>,
+              object: prior as Stored<DeviceIdentityAttributes>,
               about: kind.type,
               evaluate(found) {
                 const error =

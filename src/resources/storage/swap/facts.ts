@@ -13,7 +13,7 @@ import {
   unescapeField,
 } from "../../framework/index.ts";
 import { fstabEntries } from "../mount/fstab.ts";
-import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
+import { type BlockDeviceProbeResult, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
 import type { SwapSettings } from "./schema.ts";
 
@@ -21,7 +21,7 @@ export interface SwapFacts extends DeviceFacts {
   readonly fstab: TextFile;
   /** The fstab entries that refer to the swap area by any of its paths, its UUID or its label. */
   readonly entries: readonly FstabEntry[];
-  readonly device: Device;
+  readonly device: BlockDeviceProbeResult;
   /** The size of the swap file in bytes, or undefined if the path is not a regular file. */
   readonly size: number | undefined;
   /**

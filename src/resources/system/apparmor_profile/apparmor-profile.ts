@@ -41,9 +41,9 @@ import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, se
 import { parseDeclaredProfiles } from "./profiles.ts";
 import { type ProfileSettings, profileSettings } from "./schema.ts";
 
-type NamedProfile = { readonly name: string };
+type ProfileNameSetting = { readonly name: string };
 
-const policyPath = ({ name }: NamedProfile): string => `${policyDirectory}/${name}`;
+const policyPath = ({ name }: ProfileNameSetting): string => `${policyDirectory}/${name}`;
 
 export const apparmorProfileKind = defineStep({
   name: "apparmor_profile",
@@ -172,7 +172,7 @@ function configureProfile({
  * Returns the operation that loads a policy file. `apparmor_parser` determines the mode from the links in the policy
  * directory.
  */
-const load = (profile: NamedProfile): Operation =>
+const load = (profile: ProfileNameSetting): Operation =>
   slowScript(
     `load ${policyPath(profile)}`,
     script`apparmor_parser --replace --skip-read-cache --write-cache ${policyPath(profile)}`,
@@ -191,7 +191,7 @@ function unload({ file, loaded }: ApparmorFacts, newPolicy = ""): readonly Opera
     );
 }
 
-function linkMode(profile: NamedProfile, mode: string): Operation {
+function linkMode(profile: ProfileNameSetting, mode: string): Operation {
   const links = Object.entries(linkDirectories).map(([linked, name]) => {
     const directory = `${policyDirectory}/${name}`;
     const link = `${directory}/${profile.name}`;

@@ -4,7 +4,7 @@
  */
 import { splitNonEmptyLines } from "../../framework/index.ts";
 
-export interface Profile {
+export interface DeclaredApparmorProfile {
   readonly name: string;
   /** The mode that the profile's flags select: `complain`, `kill` or `unconfined`. The default is `enforce`. */
   readonly mode: string;
@@ -14,8 +14,8 @@ export interface Profile {
  * Returns the top-level profiles of a policy. Braces inside a word belong to a pattern or a variable and do not open a
  * block.
  */
-export function parseDeclaredProfiles(policy: string): readonly Profile[] {
-  const profiles: Profile[] = [];
+export function parseDeclaredProfiles(policy: string): readonly DeclaredApparmorProfile[] {
+  const profiles: DeclaredApparmorProfile[] = [];
   let depth = 0;
   let head = "";
   for (const line of policy.replace(/(^|\s)#.*/gm, "").split("\n")) {
@@ -31,7 +31,7 @@ export function parseDeclaredProfiles(policy: string): readonly Profile[] {
   return profiles;
 }
 
-function parseProfileHeader(head: string): readonly Profile[] {
+function parseProfileHeader(head: string): readonly DeclaredApparmorProfile[] {
   const [, quoted, bare] = /^\s*(?:profile\s+|(?="?\/))(?:"([^"]+)"|(\S+))/.exec(head) ?? [];
   const name = quoted ?? bare;
   // A name that contains a variable is skipped, because only apparmor_parser can expand it.

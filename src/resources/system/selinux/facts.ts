@@ -37,11 +37,11 @@ export interface SelinuxFacts {
 }
 
 /** The SELinux boolean to query, and the file pattern or port to query. Unused elements are empty strings. */
-export type SelinuxSubject = readonly [boolean: string, rule: string];
+export type SelinuxQueryKey = readonly [boolean: string, rule: string];
 
 const selinuxfs = "/sys/fs/selinux";
 
-export const selinuxFacts = defineSystemQuery<SelinuxFacts, SelinuxSubject, Planned<SelinuxSettings>>({
+export const selinuxFacts = defineSystemQuery<SelinuxFacts, SelinuxQueryKey, Planned<SelinuxSettings>>({
   subject: ({ boolean, files, port }) => [
     definiteValue(boolean) ?? "",
     definiteValue(files) ?? definiteValue(port) ?? "",

@@ -17,7 +17,7 @@ import {
 import { configPath, type SelinuxFacts } from "./facts.ts";
 import type { SelinuxSettings } from "./schema.ts";
 
-type Setting = Stored<SelinuxSettings>;
+type StoredSelinuxSettings = Stored<SelinuxSettings>;
 
 /** Returns the mode closest to `mode` that the kernel can switch to without a reboot. */
 export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string {
@@ -25,7 +25,7 @@ export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string 
   return mode === "disabled" ? "permissive" : mode;
 }
 
-export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonly Operation[] {
+export function configureSelinux(desired: StoredSelinuxSettings, facts: SelinuxFacts): readonly Operation[] {
   const { mode, boolean, enabled, type } = desired;
   if (typeof mode === "string") return setMode(mode, facts);
   if (typeof boolean === "string" && typeof enabled === "boolean") {
@@ -47,7 +47,7 @@ export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonl
   return [policyOperation("set the SELinux type", change), ...relabel(desired)];
 }
 
-export function removeSelinux(prior: Setting, { type }: SelinuxFacts): readonly Operation[] {
+export function removeSelinux(prior: StoredSelinuxSettings, { type }: SelinuxFacts): readonly Operation[] {
   return type === undefined
     ? []
     : [policyOperation("remove the SELinux rule", semanage(prior, ["-d"])), ...relabel(prior)];
@@ -75,7 +75,7 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
   ];
 }
 
-function semanage({ files, port }: Setting, action: readonly string[]): Script {
+function semanage({ files, port }: StoredSelinuxSettings, action: readonly string[]): Script {
   if (typeof files === "string") return script`semanage fcontext ${action} ${files}`;
   const [range = "", protocol = ""] = (port ?? "").split("/");
   return script`semanage port ${action} -p ${protocol} ${range}`;
@@ -88,7 +88,7 @@ function findPatternRoot(pattern: string): string {
   return rest === "" || rest.startsWith("(/") ? path : path.slice(0, path.lastIndexOf("/"));
 }
 
-function relabel({ files }: Setting): readonly Operation[] {
+function relabel({ files }: StoredSelinuxSettings): readonly Operation[] {
   if (typeof files !== "string") return [];
   const root = findPatternRoot(files);
   const body =

@@ -36,12 +36,12 @@ export interface SysctlFacts {
   readonly override: { readonly path: string; readonly value: string } | undefined;
 }
 
-export type SysctlSubject = readonly [name: string, file: string];
+export type SysctlQueryKey = readonly [name: string, file: string];
 
 /** The configuration directories, from lowest to highest precedence for files with the same name. */
 const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
 
-export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
+export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlQueryKey, Planned<SysctlSettings>>({
   subject: (settings) => [dottedName(settings.name), configPath(settings)],
   files: ([, file]) => [file],
   // Use grep instead of the shell's `read`, which reads one byte at a time. Numeric files in /proc/sys return EOF after

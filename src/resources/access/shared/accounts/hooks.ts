@@ -44,7 +44,7 @@ export function planHostAssignedValues<N extends string>(
   }
 }
 
-type FailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
+type AccountReadFailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
   readonly settings: Parameters<typeof isDesiredAbsent>[0] & { readonly name: string };
 };
 
@@ -54,7 +54,7 @@ type FailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
  */
 export const refuseUnreadableAccount =
   (noun: "user" | "group") =>
-  ({ settings, failure, phase }: FailureRequest): readonly Refusal[] =>
+  ({ settings, failure, phase }: AccountReadFailureRequest): readonly Refusal[] =>
     phase === "plan" || (phase === "delete" && isDesiredAbsent(settings))
       ? []
       : [readFailureRefusal(`The ${noun} ${settings.name}`, failure)];

@@ -2,19 +2,19 @@
 
 import { didYouMean, hasLineBreak, type Script, type Show, script } from "../../../framework/index.ts";
 
-export interface Option {
+export interface OpensshOption {
   /** The option's keyword in lower case. OpenSSH keywords are case-insensitive. */
   readonly keyword: string;
   readonly value: string;
 }
 
 /** Parses a line of the form `Keyword value` or `Keyword=value`. Returns undefined for comments and empty lines. */
-export function parseOption(line: string): Option | undefined {
+export function parseOption(line: string): OpensshOption | undefined {
   const [, keyword, value = ""] = /^(\w+)(?:\s*=|\s)(.*)$/s.exec(line.trim()) ?? [];
   return keyword === undefined ? undefined : { keyword: keyword.toLowerCase(), value: value.trim() };
 }
 
-export const startsBlock = (option: Option | undefined): boolean =>
+export const startsBlock = (option: OpensshOption | undefined): boolean =>
   option?.keyword === "host" || option?.keyword === "match";
 
 /**

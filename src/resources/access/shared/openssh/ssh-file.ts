@@ -49,13 +49,13 @@ export interface SshFile extends TextFile {
 }
 
 /** The settings that select an OpenSSH file. Unknown values are treated as unset. */
-export type SshLocation = {
+export type SshFileLocation = {
   readonly user?: MaybeUnknown<string> | null;
   readonly path?: MaybeUnknown<string> | null;
 };
 
 /** A function that returns the location of a step's file, either as an absolute path or as `~USER/.ssh/NAME`. */
-export type SshFileLocator = (settings: SshLocation) => string;
+export type SshFileLocator = (settings: SshFileLocation) => string;
 
 /**
  * Creates a function that locates an OpenSSH file from a step's `user` and `path` settings.
@@ -112,7 +112,7 @@ export function buildSshFileQuery(location: string): Script {
 export const parseSshFile = (record: Sections, location: string): ReadResult<SshFile> =>
   splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, removeExtraSlashes(location));
 
-export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string, SshLocation> => ({
+export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string, SshFileLocation> => ({
   subject: locate,
   hidesResponse: true,
   maxResponseBytes: maxContentsResponseBytes,

@@ -6,12 +6,12 @@
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import {
   absentPackage,
-  type Inventory,
+  type InstalledPackageSnapshot,
   type PackageChange,
   type PackageManager,
   type PackageSpec,
   type PackageState,
-  type Transaction,
+  type PackageTransactionScripts,
 } from "../manager.ts";
 import apkLibrary from "./apk.sh";
 
@@ -65,7 +65,7 @@ done`,
  * dependent packages only with `--rdepends`. Without that option, it keeps a package that others depend on and still
  * exits with status 0. It resolves a conflict only by removing packages that are not in `world`.
  */
-function buildTransaction({ verb, packages }: PackageChange): Transaction {
+function buildTransaction({ verb, packages }: PackageChange): PackageTransactionScripts {
   const names = packages.map(({ name }) => name);
   if (verb === "install") {
     return {
@@ -104,7 +104,7 @@ function unpinVersions(wanted: readonly PackageSpec[]): Script {
   return names.length === 0 ? raw(":") : script`c3x_apk add ${names}`;
 }
 
-function parseInstalled(output: string, names: readonly string[]): Inventory {
+function parseInstalled(output: string, names: readonly string[]): InstalledPackageSnapshot {
   const parts = /^installed\n([\s\S]*?)^world\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("apk did not list the installed packages");
   const stanzas = parts[1]!.split("\n\n").map(parseStanza);
@@ -115,20 +115,24 @@ function parseInstalled(output: string, names: readonly string[]): Inventory {
   };
 }
 
-interface Stanza {
+interface ApkDatabaseRecord {
   readonly name: string | undefined;
   readonly version: string | undefined;
   readonly provides: readonly string[];
   readonly isBroken: boolean;
 }
 
-function parseStanza(text: string): Stanza {
+function parseStanza(text: string): ApkDatabaseRecord {
   const line = (letter: string) => new RegExp(`^${letter}:(.*)$`, "m").exec(text)?.[1];
   const provides = (line("p") ?? "").split(" ").map((entry) => entry.replace(/[=<>~].*/, ""));
   return { name: line("P"), version: line("V"), provides, isBroken: /[fs]/.test(line("f") ?? "") };
 }
 
-function getPackageState(name: string, stanzas: readonly Stanza[], world: readonly string[]): PackageState {
+function getPackageState(
+  name: string,
+  stanzas: readonly ApkDatabaseRecord[],
+  world: readonly string[],
+): PackageState {
   const own = stanzas.find((one) => one.name === name);
   const held = world.some((entry) => /^[=<>~]/.test(entry.slice(name.length)) && entry.startsWith(name));
   if (own === undefined) {
@@ -158,7 +162,7 @@ const isInWorld = (name: string, world: readonly string[]): boolean =>
  * Parses the output of `apk policy`. Each package starts with a line such as `nginx policy:`. Its versions are indented
  * by two spaces and end with a colon, and the sources of each version are indented by four spaces.
  */
-function parseDetails(output: string, inventory: Inventory): Inventory {
+function parseDetails(output: string, inventory: InstalledPackageSnapshot): InstalledPackageSnapshot {
   if (!/^end$/m.test(output)) throw new ResponseError("apk did not list the available packages");
   if (!/^listed$/m.test(output)) return inventory;
   const known = new Map<string, string[]>();

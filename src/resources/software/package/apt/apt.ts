@@ -7,12 +7,12 @@
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type {
+  CommandResultPatterns,
   PackageChange,
-  PackageLists,
+  PackageListUpdater,
   PackageManager,
   PackageSpec,
-  ResultPatterns,
-  Transaction,
+  PackageTransactionScripts,
 } from "../manager.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
@@ -23,7 +23,7 @@ import repairScript from "./repair.sh";
  * The output patterns that show that another process holds apt's lock. apt's own `DPkg::Lock::Timeout` option is not
  * used, because it does not cover all locks and requires apt 1.9.11.
  */
-const lock: ResultPatterns = {
+const lock: CommandResultPatterns = {
   locked: raw(
     "*'Could not get lock'* | *'Unable to lock'* | *'Unable to acquire'* | *'locked by another process'*",
   ),
@@ -42,7 +42,7 @@ const repair = raw(repairScript);
  * timers also use. The modification time of the lists directory is unreliable, because a partly failed update changes
  * it too.
  */
-const lists: PackageLists = {
+const lists: PackageListUpdater = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
   sources: raw("/etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/*"),
   refresh: raw(refreshScript),
@@ -51,7 +51,7 @@ const lists: PackageLists = {
   ),
 };
 
-function buildTransaction({ verb, packages, overridesHold }: PackageChange): Transaction {
+function buildTransaction({ verb, packages, overridesHold }: PackageChange): PackageTransactionScripts {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const flags = raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`);

@@ -1,7 +1,12 @@
 /** @module Builds the queries for dpkg and apt, and parses their output. See dpkg-query(1) and apt-cache(8). */
 
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
-import { absentPackage, type Inventory, type PackageState, stripArchitecture } from "../manager.ts";
+import {
+  absentPackage,
+  type InstalledPackageSnapshot,
+  type PackageState,
+  stripArchitecture,
+} from "../manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 
 /** The shell function `c3x_read_only`, which runs apt commands without updating apt's cache files. */
@@ -59,7 +64,7 @@ interface DpkgRow {
  *
  * @throws ResponseError if the output is incomplete or dpkg-query failed
  */
-export function parseInstalled(output: string, names: readonly string[]): Inventory {
+export function parseInstalled(output: string, names: readonly string[]): InstalledPackageSnapshot {
   const [native, integrity, ...rest] = output.split("\n");
   const end = rest.findLastIndex((line) => line.startsWith("status "));
   const rows = rest.slice(0, end).map(parseRow);
@@ -134,7 +139,7 @@ done`;
  *
  * @throws ResponseError if the output is incomplete
  */
-export function parseDetails(output: string, inventory: Inventory): Inventory {
+export function parseDetails(output: string, inventory: InstalledPackageSnapshot): InstalledPackageSnapshot {
   const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(output);
   if (parts === null) throw new ResponseError("apt did not list the available packages");
   const providers = parseProviders(parts[1]!);

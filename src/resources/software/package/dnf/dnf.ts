@@ -5,13 +5,13 @@
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import {
-  type Inventory,
+  type InstalledPackageSnapshot,
   type PackageChange,
   type PackageManager,
   type PackageSpec,
   type PackageState,
+  type PackageTransactionScripts,
   stripArchitecture,
-  type Transaction,
 } from "../manager.ts";
 import {
   type AvailablePackage,
@@ -118,7 +118,7 @@ const installReasonQueries: Readonly<Record<"dnf" | "yum", Script>> = {
  * Marks packages as automatically installed according to their install reasons. The relevant reasons are `dep` and
  * `weak` in dnf 4, and `Dependency` and `Weak Dependency` in dnf 5.
  */
-function applyInstallReasons(output: string, inventory: Inventory): Inventory {
+function applyInstallReasons(output: string, inventory: InstalledPackageSnapshot): InstalledPackageSnapshot {
   const reported = /^reasons\n([\s\S]*?)^available$/m.exec(output)?.[1] ?? "";
   if (reported === "") return inventory;
   const automatic = new Set(
@@ -154,7 +154,7 @@ const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
 function buildTransaction(
   tool: "dnf" | "yum",
   { verb, packages, overridesHold }: PackageChange,
-): Transaction {
+): PackageTransactionScripts {
   const specs = packages.map(formatPackageSpec);
   const holdOption = overridesHold ? " --disableplugin=versionlock" : "";
   if (verb !== "install") {

@@ -4,12 +4,12 @@ import { lines, ResponseError, raw, script } from "../../../framework/index.ts";
 import {
   absentPackage,
   formatVersionedName,
-  type Inventory,
+  type InstalledPackageSnapshot,
   joinWords,
   type PackageChange,
   type PackageManager,
   type PackageState,
-  type Transaction,
+  type PackageTransactionScripts,
 } from "../manager.ts";
 import installEffectsScript from "./install-effects.sh";
 import pacmanLibrary from "./pacman.sh";
@@ -58,7 +58,7 @@ case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; retur
  * not detect conflicts, so they are derived from the metadata of the new and the installed packages. pacman changes a
  * package in IgnorePkg if it is requested by name.
  */
-function buildTransaction({ verb, packages }: PackageChange): Transaction {
+function buildTransaction({ verb, packages }: PackageChange): PackageTransactionScripts {
   const versions = (name: string) => script`pacman -Si -- ${name} 2>/dev/null | sed -n 's/^Version *: //p'`;
   const words = joinWords(
     packages.map(({ name, version }) => formatVersionedName(name, version, versions(name))),
@@ -94,7 +94,7 @@ const cannotHold = raw(
   "echo 'pacman has no command to hold a package. Use a line step to edit IgnorePkg in /etc/pacman.conf.' >&2; exit 1",
 );
 
-function parseInstalled(output: string, names: readonly string[]): Inventory {
+function parseInstalled(output: string, names: readonly string[]): InstalledPackageSnapshot {
   const parts = /^installed\n([\s\S]*?)^status 0\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("pacman did not list the installed packages");
   const versions = new Map(parts[1]!.split("\n").map((line) => line.split(" ") as [string, string]));
@@ -124,7 +124,7 @@ function parseInstalled(output: string, names: readonly string[]): Inventory {
  * Parses the output of `pacman -T` and `pacman -Si`. The latter prints one paragraph per package, with fields such as
  * `Name : nginx`.
  */
-function parseDetails(output: string, inventory: Inventory): Inventory {
+function parseDetails(output: string, inventory: InstalledPackageSnapshot): InstalledPackageSnapshot {
   const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("pacman did not list the available packages");
   const missing = new Set(parts[1]!.split("\n"));

@@ -6,8 +6,8 @@ import {
   joinWords,
   type PackageChange,
   type PackageManager,
+  type PackageTransactionScripts,
   stripArchitecture,
-  type Transaction,
 } from "../manager.ts";
 import {
   type AvailablePackage,
@@ -82,7 +82,7 @@ const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
  * Builds the scripts for a package change. A zypper lock blocks even an explicit request, so it is removed for the
  * duration of the change. `--force-resolution` is applied only if the simulation found removals that are allowed.
  */
-function buildTransaction({ verb, packages, overridesHold }: PackageChange): Transaction {
+function buildTransaction({ verb, packages, overridesHold }: PackageChange): PackageTransactionScripts {
   const names = packages.map(({ name }) => stripArchitecture(name));
   const versions = (name: string) =>
     script`${search} -s --match-exact -- ${stripArchitecture(name)} | cut -s -d '|' -f 4`;
