@@ -6,11 +6,11 @@
 import type { PlanResponse, Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 import { getFields } from "../src/revision/proposed-object.ts";
-import { valuesEqual } from "../src/values/equal.ts";
 import { unmarkDeep } from "../src/values/marks.ts";
+import { isWhollyKnown } from "../src/values/nested-values.ts";
 import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
-import { isWhollyKnown } from "../src/values/walk.ts";
+import { valuesEqual } from "../src/values/value-equality.ts";
 
 /**
  * Wraps a provider so that its plans warn when an existing object on the host will be adopted. The warning lists

@@ -15,10 +15,10 @@ import {
   type RealNames,
 } from "../src/core/index.ts";
 import { hasErrors } from "../src/diagnostics/diagnostic.ts";
+import { getPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import { isConfigurable } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
-import { getPath } from "../src/values/walk.ts";
 
 /**
  * Wraps a provider so that planning an instance fails if it conflicts with an instance that was planned earlier.

@@ -5,7 +5,7 @@
  */
 import type { Provider } from "../src/core/index.ts";
 import { getFields } from "../src/revision/proposed-object.ts";
-import { wasSkipped } from "../src/revision/skip.ts";
+import { wasSkipped } from "../src/revision/skipped-instances.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
 /**

@@ -22,7 +22,7 @@ void runProviderProcess({
       import("./conflict-checks.ts"),
       import("./side-effect-warnings.ts"),
       import("./adoption-warnings.ts"),
-      import("./guard-removals.ts"),
+      import("./data-loss-guard.ts"),
       import("./deferred-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);

@@ -11,7 +11,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
-import type { PluginConnection, PluginConnectionOptions } from "./connection.ts";
+import type { PluginConnection, PluginConnectionOptions } from "./plugin-connection.ts";
 
 /** The options of {@link serve}. */
 export interface ProviderServerOptions extends PluginConnectionOptions {
@@ -38,7 +38,7 @@ export async function serve(options: ProviderServerOptions): Promise<ProviderSer
   const accept = (socket: Socket): void => {
     socket.on("error", (error) => log("debug", "connection failed", { error: systemErrorText(error) }));
     // The gRPC and protobuf libraries load lazily so that they do not delay the handshake line.
-    const connection = import("./connection.ts").then(({ openConnection }) =>
+    const connection = import("./plugin-connection.ts").then(({ openConnection }) =>
       openConnection(socket, options),
     );
     connections.add(connection);

@@ -6,7 +6,7 @@ import { create } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { createProvider } from "../src/core/create-provider.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
-import { fromPlain, type PlainObject } from "../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../src/values/plain-data.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
 import { validateResourceConfig } from "./rpc/resource-calls.ts";
 import { ValidateResourceConfigRequestSchema } from "./wire/tfplugin6.generated.ts";

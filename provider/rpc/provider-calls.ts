@@ -2,7 +2,7 @@
  * @module The calls that concern the provider as a whole: its schema, its configuration, its functions and stopping it.
  */
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { callProviderFunction, providerFunctions } from "../../src/host/inventory/functions.ts";
+import { callProviderFunction, providerFunctions } from "../../src/host/inventory/provider-functions.ts";
 import type { ResourceSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";

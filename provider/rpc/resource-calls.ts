@@ -2,11 +2,11 @@
  * @module The calls that concern one instance of a resource or a data source.
  */
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { writeOnlySettings } from "../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
-import { getPath } from "../../src/values/walk.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";

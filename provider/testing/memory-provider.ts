@@ -6,8 +6,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { PlanRequest, PlanResponse, Provider, ReadRequest } from "../../src/core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import type { InstancePlanAction } from "../../src/revision/decision.ts";
-import { valuesEqual } from "../../src/values/equal.ts";
+import type { InstancePlanAction } from "../../src/revision/plan-decision.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../src/values/json/json.ts";
 import { at } from "../../src/values/path.ts";
 import {
@@ -30,6 +29,7 @@ import {
   unknownValue,
   type Value,
 } from "../../src/values/value.ts";
+import { valuesEqual } from "../../src/values/value-equality.ts";
 
 const note: ResourceSchema = {
   version: 1,

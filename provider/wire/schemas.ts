@@ -2,7 +2,10 @@
  * @module Converts schemas and function signatures to protocol messages.
  */
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { type ProviderFunctionParameter, providerFunctions } from "../../src/host/inventory/functions.ts";
+import {
+  type ProviderFunctionParameter,
+  providerFunctions,
+} from "../../src/host/inventory/provider-functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
 import { memoize } from "../../src/values/memoize.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";

@@ -3,10 +3,10 @@ import { create } from "@bufbuild/protobuf";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import { MsgpackValueError } from "../../src/values/msgpack/value-error.ts";
+import { isElements, isEntries, isWhollyKnown } from "../../src/values/nested-values.ts";
 import { formatPath, type Path } from "../../src/values/path.ts";
 import type { Type } from "../../src/values/type.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../src/values/walk.ts";
 import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
 /**

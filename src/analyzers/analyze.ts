@@ -1,10 +1,15 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan, StreamedResourceChanges } from "../engine/index.ts";
+import {
+  type ActiveAnalyzer,
+  type AnalysisSession,
+  startSession,
+  toFailureDiagnostic,
+} from "./analysis-session.ts";
+import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./analyzer-selection.ts";
 import { mergeFindings, type PlanAnalysisResult } from "./finding.ts";
-import { type AnalyzedConfiguration, AnalyzerInput, isQuotable } from "./input/deployment.ts";
+import { type AnalyzedConfiguration, AnalyzerInput, isQuotable } from "./input/analyzer-input.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
-import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./selection.ts";
-import { type ActiveAnalyzer, type AnalysisSession, startSession, toFailureDiagnostic } from "./session.ts";
 import { defaultTimeout } from "./settings.ts";
 import { waitWithTimeout } from "./timeouts.ts";
 

@@ -4,10 +4,10 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { RuleDescription } from "./analyzer.ts";
+import type { SelectedAnalyzer } from "./analyzer-selection.ts";
 import type { PlanAnalysisResult } from "./finding.ts";
-import type { AnalyzablePlan } from "./input/deployment.ts";
+import type { AnalyzablePlan } from "./input/analyzer-input.ts";
 import type { LoadedAnalyzer } from "./loaded-analyzer.ts";
-import type { SelectedAnalyzer } from "./selection.ts";
 import type { AnalyzerSettings } from "./settings.ts";
 
 const strictness = { off: 0, warning: 1, error: 2 } as const;

@@ -1,9 +1,9 @@
 /** @module Parses the arguments of an `analyzer` block into common settings and analyzer-specific settings. */
 
 import { isJsonObject } from "../values/json/json-tree.ts";
-import { toPlain } from "../values/plain.ts";
+import { isWhollyKnown } from "../values/nested-values.ts";
+import { toPlain } from "../values/plain-data.ts";
 import type { Value } from "../values/value.ts";
-import { isWhollyKnown } from "../values/walk.ts";
 import type { JsonObject, RuleDescription } from "./analyzer.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
 import { checkFields, type FieldValidators, oneOf, optional } from "./loaders/validation.ts";

@@ -12,8 +12,8 @@ import { checkEnvironmentArguments } from "./command-line/environment-arguments.
 import type { ParsedOptions } from "./command-line/option.ts";
 import type { EngineOption, GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
-import { checkDirectoryChange, confineCommand } from "./confinement.ts";
-import { limitPrograms } from "./programs.ts";
+import { checkDirectoryChange, confineCommand } from "./file-access-restrictions.ts";
+import { limitPrograms } from "./local-process-policy.ts";
 import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
 /** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
@@ -69,7 +69,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
   }
   const context = { terminal, options, args, engine, cli: { commandSet, run: runCli } };
   if (command.isWithoutConfiguration !== true && existsSync(settingsFile)) {
-    const { preparePlugins } = await import("./plugins/prepare.ts");
+    const { preparePlugins } = await import("./plugins/load-plugins.ts");
     const problems = await preparePlugins(context);
     if (problems.length > 0) {
       terminal.report(problems);

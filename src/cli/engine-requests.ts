@@ -13,7 +13,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
 import type { LockOption, SelectionOption, StateOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
-import { withSessions } from "./sessions.ts";
+import { withSessions } from "./ssh-sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 /** Builds the engine's `Project` from the loaded configuration and the `-state`, `-var` and `-var-file` options. */

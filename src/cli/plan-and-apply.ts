@@ -6,7 +6,7 @@ import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
-import { wereAllHostsReachedByApply } from "./render/unread-hosts.ts";
+import { wereAllHostsReachedByApply } from "./render/unrefreshed-hosts.ts";
 import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 

@@ -14,11 +14,11 @@ import type { BooleanOptionSpec } from "./command-line/option.ts";
 import type { RunOption, RunSessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
 import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
-import { preparePoolOptions, withSessions } from "./sessions.ts";
-import { withDocument } from "./terminal/document.ts";
+import { preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
-import { openView, type RunOutputView } from "./terminal/view.ts";
+import { withDocument } from "./terminal/report-output.ts";
+import { openView, type RunOutputView } from "./terminal/run-view.ts";
 
 /** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
 export interface PlannedRun {
@@ -86,7 +86,7 @@ async function planWithAnalyzers(
     planWithSessions(context, toProject(options, read), settings, view, then);
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
-  const { withAnalyzers } = await import("./analysis/with-analyzers.ts");
+  const { withAnalyzers } = await import("./analysis/run-analyzers.ts");
   return withAnalyzers(
     analyzing,
     { ...read, urnOf: createUrnResolver(engine.workspace()) },

@@ -1,8 +1,8 @@
 /** @module Parses the addresses of resources, instances and modules in `moved`, `removed` and `import` blocks. */
 
-import type { Expression } from "../lang/hcl/tree.ts";
+import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import type { InstanceKey } from "../values/address.ts";
-import { literalString } from "./hosts/literal.ts";
+import { literalString } from "./hosts/literal-expressions.ts";
 import type { ResourceOrModuleAddress } from "./model.ts";
 
 /** One segment of an address: a name and its optional instance key. */

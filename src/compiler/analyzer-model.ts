@@ -1,6 +1,6 @@
 /** @module Defines the parts of a compiled configuration that only analyzers (lint and policy checks) use. */
 import type { SourceRange } from "../diagnostics/source.ts";
-import type { Expression } from "../lang/hcl/tree.ts";
+import type { Expression } from "../lang/hcl/syntax-tree.ts";
 
 /** An `analyzer` block. */
 export interface AnalyzerBlock {

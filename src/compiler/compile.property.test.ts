@@ -5,7 +5,7 @@ import { SourceFile } from "../diagnostics/source.ts";
 import { formatText } from "../lang/hcl/format/format.ts";
 import { emitHcl } from "./emit/hcl.ts";
 import { emitJson } from "./emit/json.ts";
-import { visitExpression } from "./lower/rewrite.ts";
+import { visitExpression } from "./lower/rewrite-expression.ts";
 import type { Configuration } from "./model.ts";
 import { compileFiles } from "./testing/compile-files.ts";
 import { testKinds } from "./testing/kinds.ts";

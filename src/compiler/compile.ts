@@ -5,7 +5,7 @@
 
 import type { DiagnosticCallback } from "../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../diagnostics/diagnostic.ts";
-import { quoted } from "../diagnostics/quoted.ts";
+import { quoted } from "../diagnostics/quote-names.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
@@ -14,7 +14,7 @@ import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type DependencyCycles, findCycles } from "./check/cycles.ts";
 import { findInvalidInstanceReferences } from "./check/instance-references.ts";
 import { findMissingOutputs } from "./check/module-references.ts";
-import { checkMoved } from "./check/moved.ts";
+import { checkMoved } from "./check/moved-blocks.ts";
 import {
   collectAllExpressions,
   type DeclaredObjects,
@@ -22,12 +22,12 @@ import {
   findUndeclaredDependencies,
 } from "./check/references.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
+import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
-import { type DirectoryDeclarations, declareAll } from "./declare/declare-all.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
-import { buildAt } from "./lower/build.ts";
 import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
 import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
+import { buildAt } from "./lower/syntax-builder.ts";
 import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/skipped-ranges.ts";

@@ -23,41 +23,53 @@ export type {
   Resource,
   VariableBlock,
 } from "./model.ts";
-export { loadConfiguration } from "./source/load.ts";
+export { loadConfiguration } from "./source/load-configuration.ts";
 export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
 
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl, providerSource } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
-export { collectConfigurations, type DirectoryGeneratedFiles, emitTree } from "./emit/tree.ts";
-export { readHeader, relocateHeaderSource } from "./outputs/header.ts";
-export { removeOrphanedOutputs } from "./outputs/orphaned-outputs.ts";
-export { type GeneratedFileAction, type GeneratedFileChanges, planOutputs } from "./outputs/outputs.ts";
-export { checkOutputs, writeOutputs } from "./outputs/write-outputs.ts";
-export { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./source/embedded-only.ts";
+export { collectConfigurations, type DirectoryGeneratedFiles, emitTree } from "./emit/module-tree-files.ts";
+export { readHeader, relocateHeaderSource } from "./outputs/generated-file-header.ts";
+export { removeOrphanedOutputs } from "./outputs/orphaned-files.ts";
+export {
+  type GeneratedFileAction,
+  type GeneratedFileChanges,
+  planOutputs,
+} from "./outputs/generated-file-changes.ts";
+export { checkOutputs, writeOutputs } from "./outputs/write-generated-files.ts";
+export {
+  findEmbeddedOnlyFeatures,
+  findSettingsIgnoredByExternalEngines,
+} from "./source/embedded-engine-warnings.ts";
 
 // Helpers that the engine needs to evaluate the model.
 export { parseAddress } from "./address.ts";
-export { failedWhenPlaceholder, isGeneratedName, whenVariable } from "./calls/interface.ts";
+export { failedWhenPlaceholder, isGeneratedName, whenVariable } from "./calls/module-interface-names.ts";
 export { mayBeSkippedDeclaration } from "./check/references.ts";
 export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
-export { literalKey, literalString } from "./hosts/literal.ts";
+export { literalKey, literalString } from "./hosts/literal-expressions.ts";
 export { collectResourceExpressions } from "./lower/expressions.ts";
 export { collectBodyExpressions } from "./lower/expressions.ts";
-export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite.ts";
+export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite-expression.ts";
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
-export { hostsLocalName, inheritedHostsLocalName, isHostsLocalName, splitResourceName } from "./names.ts";
+export {
+  hostsLocalName,
+  inheritedHostsLocalName,
+  isHostsLocalName,
+  splitResourceName,
+} from "./generated-names.ts";
 
 // Helpers for programs that write configurations in the JSON syntax.
 export { BlockTree } from "./emit/json-body.ts";
 export { expressionToJson, referenceToJson } from "./emit/json-expression.ts";
-export { getAttributeForm } from "./json/attribute-form.ts";
-export { resourceName } from "./names.ts";
+export { getAttributeForm } from "./json/string-interpretation.ts";
+export { resourceName } from "./generated-names.ts";
 
 // A JSON parser that records source positions, used for variable files.
-export { duplicateAttributeError } from "./json/body.ts";
+export { duplicateAttributeError } from "./json/block-body.ts";
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";
-export { isOverride } from "./source/source-set.ts";
+export { isOverride } from "./source/configuration-files.ts";

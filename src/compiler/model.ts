@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import type { Comment } from "../lang/hcl/parse/parse.ts";
-import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../lang/hcl/syntax-tree.ts";
 import type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
 
 export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };

@@ -48,7 +48,7 @@ export { type PlannedInstance, enforcedSettings } from "./objects/planned-instan
 export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning adoptions, removals of shared objects, and changes that delete data.
-export { memberNames } from "./members/track-members.ts";
+export { memberNames } from "./members/track-list-items.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
@@ -60,4 +60,4 @@ export {
   ManagedObjectRegistry,
   type ObjectRetentionReason,
 } from "./objects/object-claims.ts";
-export { keepObject, type ObjectChange, removesObject } from "./objects/removes-object.ts";
+export { keepObject, type ObjectChange, removesObject } from "./objects/object-removal.ts";

@@ -10,7 +10,7 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Differences } from "../resources/framework/differences.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
-import type { Decision, DependencyChange, PropertyChange } from "../revision/decision.ts";
+import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";

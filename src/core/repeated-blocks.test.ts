@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { sshBlock } from "../host/login/index.ts";
 import { buildHostResourceSchema } from "../resources/framework/settings.ts";
-import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import { schemaType } from "../values/schema/schema.ts";
 import { upgradeState } from "./stored/upgrade-state.ts";
 import { validateBlock } from "./validate/validate.ts";

@@ -4,7 +4,7 @@
  */
 import type { Path } from "../values/path.ts";
 import type { FailureCause } from "./failure-cause.ts";
-import { quoted } from "./quoted.ts";
+import { quoted } from "./quote-names.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 
 export type Severity = "error" | "warning";

@@ -4,7 +4,7 @@
  *
  * The module scans the text instead of parsing it, so it also works for files with syntax errors.
  */
-import { identifierPattern } from "../values/strings.ts";
+import { identifierPattern } from "../values/lexical-rules.ts";
 import type { SourceFile } from "./source.ts";
 
 interface UnclosedHclBlock {

@@ -4,7 +4,7 @@
  *
  * The module scans tokens instead of parsing, because excerpts often come from files with syntax errors.
  */
-import { isIdentifier } from "../values/strings.ts";
+import { isIdentifier } from "../values/lexical-rules.ts";
 import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { createStringMasker } from "./string-masker.ts";

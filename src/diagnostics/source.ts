@@ -1,5 +1,5 @@
 /** @module Represents source files, and positions and ranges within them. */
-import { iterateCharacters } from "./characters.ts";
+import { iterateCharacters } from "./grapheme-clusters.ts";
 
 /** A position in a source file, as it is reported to users and tools. */
 export interface SourcePosition {

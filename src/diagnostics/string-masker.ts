@@ -5,7 +5,7 @@
  * stays fast with thousands of secrets or with a secret of several megabytes. A single regular expression is not an
  * option, because it fails to compile at about 24 KiB and the resulting error message quotes the secrets.
  */
-import { StringSearchTrie } from "../values/secrets/string-index.ts";
+import { StringSearchTrie } from "../values/secrets/string-search-trie.ts";
 
 /** A growing set of strings that can be masked in any text. */
 export interface StringMasker {

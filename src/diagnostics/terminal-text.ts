@@ -2,7 +2,7 @@
  * @module Sanitizes, measures and wraps text for display. Output from hosts and file contents must not be able to
  * control the terminal.
  */
-import { iterateCharacters } from "./characters.ts";
+import { iterateCharacters } from "./grapheme-clusters.ts";
 
 /**
  * Matches control characters (except tab and line feed), and characters that reorder text, break lines or are

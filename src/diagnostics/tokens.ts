@@ -2,7 +2,7 @@
  * @module Splits configuration text into approximate tokens, for features that must also work on files with syntax
  * errors.
  */
-import { identifierPattern } from "../values/strings.ts";
+import { identifierPattern } from "../values/lexical-rules.ts";
 
 export interface ApproximateHclToken {
   readonly kind: "word" | "string" | "number" | "heredoc" | "comment" | "newline" | "sign";

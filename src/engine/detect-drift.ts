@@ -8,11 +8,11 @@ import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
 import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
-import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
+import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { DiagnosticCollector } from "./evaluate/problems.ts";
+import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { getInstanceSubject } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/logins.ts";
@@ -22,9 +22,9 @@ import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/st
 import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
-import type { RunFilterOptions } from "./select/names.ts";
 import { createSelection, type InstanceSelection, registerConfiguredInstances } from "./select/selection.ts";
-import { peekState } from "./state/peek.ts";
+import type { RunFilterOptions } from "./select/selection-options.ts";
+import { peekState } from "./state/read-without-lock.ts";
 import { MutableState, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 

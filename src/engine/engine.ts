@@ -11,8 +11,8 @@ import type { EventSink } from "./event.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import type { PlanApplyRun } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
-import type { RunFilterOptions } from "./select/names.ts";
-import type { UnlockedStateReadResult } from "./state/peek.ts";
+import type { RunFilterOptions } from "./select/selection-options.ts";
+import type { UnlockedStateReadResult } from "./state/read-without-lock.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.

@@ -1,6 +1,6 @@
 /** @module The events of a run. They form one ordered stream from which all progress output is rendered. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { InstancePlanAction } from "../revision/decision.ts";
+import type { InstancePlanAction } from "../revision/plan-decision.ts";
 
 /** Identifies the instance that an event is about. */
 export interface EventSubject {

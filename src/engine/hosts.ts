@@ -16,25 +16,29 @@ import { didYouMean } from "../diagnostics/suggestions.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";
+import { isEntries } from "../values/nested-values.ts";
 import { isNull } from "../values/value.ts";
-import { isEntries } from "../values/walk.ts";
+import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
-import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from "./evaluate/load.ts";
+import {
+  type LoadedConfiguration,
+  type LoadedResource,
+  loadForEvaluation,
+} from "./evaluate/load-configuration.ts";
 import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { DiagnosticCollector } from "./evaluate/problems.ts";
-import { expandResource, listInstanceKeys } from "./evaluate/resources/expansion.ts";
+import { expandResource, listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
+import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
-import { circuitNames, getInstanceSubject } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
 import { createLoginLookup } from "./plan/logins.ts";
-import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/names.ts";
 import { createSelection } from "./select/selection.ts";
-import { checkLimitPatterns } from "./select/unknown-names.ts";
+import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/selection-options.ts";
+import { checkLimitPatterns } from "./select/unmatched-filters.ts";
 
 /** A login in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginProblem>;

@@ -26,7 +26,7 @@ export { type ApplyOutcome, type FailedInstance, isComplete } from "./apply-outc
 export {
   type InstanceIdentity,
   getInstanceSubject,
-} from "./evaluate/resources/subject.ts";
+} from "./evaluate/resources/instance-identity.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
   type SelectionCoverage,
@@ -38,7 +38,7 @@ export {
 } from "./plan.ts";
 
 // The selection of hosts and steps.
-export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/names.ts";
+export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Evaluation of a configuration without a state and without connections.

@@ -2,7 +2,7 @@
 
 import type { Differences } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Decision } from "../revision/decision.ts";
+import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import type { AggregateCheckResult } from "./state/check-results.ts";

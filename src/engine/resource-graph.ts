@@ -4,11 +4,11 @@
 import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { loadForEvaluation } from "./evaluate/load.ts";
+import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { DiagnosticCollector } from "./evaluate/problems.ts";
-import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/subject.ts";
-import { computeTransitiveClosure } from "./graph/order.ts";
+import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
+import { computeTransitiveClosure } from "./graph/topological-sort.ts";
 
 export interface GraphNode {
   readonly subject: InstanceIdentity;

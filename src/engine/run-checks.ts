@@ -1,9 +1,9 @@
 /** @module Checks that can reject a run even though its configuration is valid. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
-import type { LoadedConfiguration } from "./evaluate/load.ts";
-import type { DiagnosticCollector } from "./evaluate/problems.ts";
-import { sortTopologically } from "./graph/order.ts";
+import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
+import { sortTopologically } from "./graph/topological-sort.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { StateFile } from "./state/state.ts";
 

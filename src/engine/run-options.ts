@@ -1,13 +1,13 @@
 /** @module The options of a run, and their conversion to and from the options in a saved plan. */
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
-import type { DiagnosticCollector } from "./evaluate/problems.ts";
+import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
 import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
 import type { SavedPlan, SavedPlanOptions } from "./saved/saved-plan.ts";
-import { normalizeSelection, type RunFilterOptions } from "./select/names.ts";
+import { normalizeSelection, type RunFilterOptions } from "./select/selection-options.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /** The default maximum number of instances that are applied concurrently. */

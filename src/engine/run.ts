@@ -3,11 +3,11 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
-import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
+import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load-configuration.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { DiagnosticCollector } from "./evaluate/problems.ts";
+import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { getInstanceSubject } from "./evaluate/resources/subject.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
@@ -27,7 +27,7 @@ import {
   createRecordingProvider,
   createReplayingProvider,
   type RecordingProvider,
-} from "./saved/recording.ts";
+} from "./saved/provider-recording.ts";
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type InstanceSelection } from "./select/selection.ts";

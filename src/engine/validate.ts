@@ -7,9 +7,10 @@ import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
+import { isWhollyKnown } from "../values/nested-values.ts";
 import { isUnknown } from "../values/value.ts";
-import { isWhollyKnown } from "../values/walk.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
+import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { addFailingHosts } from "./evaluate/failing-hosts.ts";
 import {
   checkCircuitHosts,
@@ -19,28 +20,31 @@ import {
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
 import { checkRunOnHost } from "./evaluate/hosts/run-on.ts";
-import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from "./evaluate/load.ts";
+import {
+  type LoadedConfiguration,
+  type LoadedResource,
+  loadForEvaluation,
+} from "./evaluate/load-configuration.ts";
 import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
 import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { type InstanceBindings, unknownBindings } from "./evaluate/names/instance-bindings.ts";
-import { ResourceValueStore } from "./evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "./evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { createUnknownNameResolver } from "./evaluate/names/unknown-names.ts";
-import { DiagnosticCollector } from "./evaluate/problems.ts";
+import { withoutSecrets } from "./evaluate/redact-diagnostics.ts";
 import {
   expandResource,
   getInstanceBindings,
   type InstanceExpansion,
   listInstanceKeys,
-} from "./evaluate/resources/expansion.ts";
+} from "./evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { ResourceAccess } from "./evaluate/resources/resource-values.ts";
-import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/subject.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { withoutSecrets } from "./evaluate/without-secrets.ts";
-import { createInstanceReporter } from "./plan/instance-reporter.ts";
+import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
 import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
 import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/plan-instance.ts";

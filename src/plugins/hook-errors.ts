@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { describeErrorLocation, ThirdPartyCodeError } from "../diagnostics/internal-error.ts";
-import { quoted } from "../diagnostics/quoted.ts";
+import { quoted } from "../diagnostics/quote-names.ts";
 import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 

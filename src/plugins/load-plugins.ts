@@ -5,12 +5,12 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { quoted } from "../diagnostics/quoted.ts";
+import { quoted } from "../diagnostics/quote-names.ts";
 import { sanitizeLine } from "../diagnostics/terminal-text.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
-import { checkPluginsAllowed, type EnvironmentVariables, type PluginLoadContext } from "./permission.ts";
 import { validateExportedKinds } from "./plugin-kinds.ts";
+import { checkPluginsAllowed, type EnvironmentVariables, type PluginLoadContext } from "./plugin-opt-in.ts";
 import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
 
@@ -76,7 +76,7 @@ async function addPlugins(context: PluginLoadContext, set: PluginSet): Promise<r
   const load = createRequire(resolve(context.directory, settingsFile));
   const problems = settings.plugins.flatMap((name) => loadPlugin(name, load, set));
   if (problems.length > 0 || programs.length === 0) return problems;
-  const { loadPrograms } = await import("./resource/load-programs.ts");
+  const { loadPrograms } = await import("./resource/load-executable-plugins.ts");
   return loadPrograms(programs, context, set);
 }
 

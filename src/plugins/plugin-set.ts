@@ -5,7 +5,7 @@
 
 import type { Kind } from "../resources/framework/kind.ts";
 import { addKind, removeKind } from "../resources/index.ts";
-import type { SynchronousPluginClient } from "./program/blocking-plugin.ts";
+import type { SynchronousPluginClient } from "./program/synchronous-plugin-client.ts";
 
 export class PluginSet {
   readonly #types: string[] = [];

@@ -7,7 +7,7 @@
  */
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { quoted } from "../diagnostics/quoted.ts";
+import { quoted } from "../diagnostics/quote-names.ts";
 import { didYouMean } from "../diagnostics/suggestions.ts";
 import { isJsonObject, isStringArray } from "../values/json/json-tree.ts";
 import { readJsonFile } from "./json-file.ts";

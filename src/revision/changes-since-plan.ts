@@ -1,8 +1,8 @@
 /** @module Detects whether an object has changed on its host between the plan and the apply (rule P5). */
 
-import { valuesEqual } from "../values/equal.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Decision, InstancePlanAction, Reason } from "./decision.ts";
 import { type ReferencedInstance, withCauses } from "./dependency-causes.ts";
+import type { Decision, InstancePlanAction, Reason } from "./plan-decision.ts";
 
 const decision = (action: InstancePlanAction, ...reasons: Reason[]): Decision => ({
   action,

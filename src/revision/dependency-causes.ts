@@ -3,7 +3,7 @@
  * this logic.
  */
 import { compareText } from "../values/set-order.ts";
-import type { Decision, Reason } from "./decision.ts";
+import type { Decision, Reason } from "./plan-decision.ts";
 
 /** An instance that another instance refers to, together with its planned decision. */
 export interface ReferencedInstance {

@@ -2,10 +2,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";
-import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
-import { decide } from "./decide.ts";
+import { decide } from "./decide-instance-action.ts";
 import { validateIgnoreList } from "./drift-policy.ts";
 
 const text = { description: "" };

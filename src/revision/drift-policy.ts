@@ -8,9 +8,9 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
-import { valuesEqual } from "../values/equal.ts";
+import { isWhollyKnown } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
-import { isPlainObject, toPlain } from "../values/plain.ts";
+import { isPlainObject, toPlain } from "../values/plain-data.ts";
 import {
   explainIgnoreRestriction,
   ignorableSettings,
@@ -18,7 +18,7 @@ import {
 } from "../values/schema/attribute-flags.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
-import { isWhollyKnown } from "../values/walk.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder } from "./content-placeholder.ts";
 import { isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
 

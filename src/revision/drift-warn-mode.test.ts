@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { buildHostResourceSchema } from "../resources/framework/settings.ts";
-import { fromPlain } from "../values/plain.ts";
+import { fromPlain } from "../values/plain-data.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { getFields } from "./proposed-object.ts";

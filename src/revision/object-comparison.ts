@@ -3,11 +3,11 @@
  * from drift.
  */
 
-import { valuesEqual } from "../values/equal.ts";
 import { at, type Path } from "../values/path.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
-import type { PropertyChange } from "./decision.ts";
+import { valuesEqual } from "../values/value-equality.ts";
+import type { PropertyChange } from "./plan-decision.ts";
 import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
 import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";

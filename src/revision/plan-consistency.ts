@@ -2,10 +2,11 @@
  * @module Checks that the final plan, which is computed during the apply, is consistent with the original plan (rule A2).
  * Values that were already known must not change.
  */
-import { valuesEqual } from "../values/equal.ts";
+
+import { isElements, isEntries, isWhollyKnown } from "../values/nested-values.ts";
 import type { Path, PathStep } from "../values/path.ts";
 import { isUnknown, type Value } from "../values/value.ts";
-import { isElements, isEntries, isWhollyKnown } from "../values/walk.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 
 /**
  * Returns the first path at which `final` contradicts a known value in `planned`, or undefined if the values are

@@ -3,10 +3,10 @@
  * the configuration, with unset computed attributes taken from the prior object.
  */
 import { isDeepStrictEqual } from "node:util";
-import { toPlain } from "../values/plain.ts";
+import { isWhollyKnown } from "../values/nested-values.ts";
+import { toPlain } from "../values/plain-data.ts";
 import { type AttributeSchema, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
-import { isWhollyKnown } from "../values/walk.ts";
 
 /** The attributes and blocks of an object, keyed by name. Every name in the schema is present. */
 export type ObjectFields = ReadonlyMap<string, Value>;

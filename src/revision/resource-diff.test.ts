@@ -1,10 +1,10 @@
 /** Tests the operations that a kind's `plan` hook may perform (rules P1 to P3), and the errors for invalid operations. */
 import { describe, expect, test } from "vitest";
 import { at } from "../values/path.ts";
-import { fromPlain, type PlainObject } from "../values/plain.ts";
+import { fromPlain, type PlainObject } from "../values/plain-data.ts";
 import { type ResourceSchema, schemaType, string, stringMap } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { decide, decideDelete, type PlannableKind } from "./decide.ts";
+import { decide, decideDelete, type PlannableKind } from "./decide-instance-action.ts";
 import type { ResourceDiff } from "./resource-diff.ts";
 
 const text = { description: "" };

@@ -4,12 +4,12 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { valuesEqual } from "../values/equal.ts";
+import { getPath, isWhollyKnown } from "../values/nested-values.ts";
 import { at, formatPath, type Path } from "../values/path.ts";
-import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/plain.ts";
+import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/plain-data.ts";
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
-import { getPath, isWhollyKnown } from "../values/walk.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
 
 /** The name of an attribute, or a path to a value inside it. */

@@ -4,7 +4,7 @@
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import {
   bool,
   dynamic,
@@ -15,7 +15,7 @@ import {
   stringMap,
 } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { decide, type PlannableKind } from "./decide.ts";
+import { decide, type PlannableKind } from "./decide-instance-action.ts";
 
 const text = { description: "" };
 const ssh = {

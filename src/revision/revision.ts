@@ -1,9 +1,9 @@
 /** @module Generates revisions and determines whether a change requires a new one (rules C1–C5). */
 import { customAlphabet } from "nanoid";
-import { valuesEqual } from "../values/equal.ts";
+import { isElements } from "../values/nested-values.ts";
 import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
-import { isElements } from "../values/walk.ts";
+import { valuesEqual } from "../values/value-equality.ts";
 import { getFields, type ObjectFields } from "./proposed-object.ts";
 
 /**

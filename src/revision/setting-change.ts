@@ -3,11 +3,11 @@
  * but they are hidden when a change is printed, logged or serialised.
  */
 import { inspect } from "node:util";
+import { isWhollyKnown } from "../values/nested-values.ts";
 import { formatPath, isWithinPath, type Path } from "../values/path.ts";
-import { type Plain, toPlain } from "../values/plain.ts";
+import { type Plain, toPlain } from "../values/plain-data.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
-import { isWhollyKnown } from "../values/walk.ts";
-import type { PropertyChange } from "./decision.ts";
+import type { PropertyChange } from "./plan-decision.ts";
 
 /** An edit to one setting, in the form that a resource type's hooks receive. */
 export interface SettingChange {

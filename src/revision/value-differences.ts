@@ -1,10 +1,11 @@
 /** @module Finds the paths at which two values differ (rule X3). */
-import { valuesEqual } from "../values/equal.ts";
+
+import { isElements, isEntries } from "../values/nested-values.ts";
 import type { Path } from "../values/path.ts";
 import { typeEquals } from "../values/type.ts";
 import type { Value } from "../values/value.ts";
-import { isElements, isEntries } from "../values/walk.ts";
-import type { PropertyChange } from "./decision.ts";
+import { valuesEqual } from "../values/value-equality.ts";
+import type { PropertyChange } from "./plan-decision.ts";
 
 /**
  * Returns a change for every innermost path at which two values differ. Lists and tuples are compared by position, maps

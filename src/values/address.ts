@@ -1,7 +1,7 @@
 /**
  * @module Parses and formats resource and instance addresses, such as `module.a["x"].conn3x_file.web__config["web1"]`.
  */
-import { identifierPattern } from "./strings.ts";
+import { identifierPattern } from "./lexical-rules.ts";
 
 /**
  * The key of a resource or module instance: a string for `for_each`, a number for `count`, or undefined for a single

@@ -4,7 +4,7 @@
  * OpenTofu calculates with Go's `big.Float`, and configurations can observe this: `0.7 - 0.6 == 0.1` is false, and 2^53
  * + 1 is exact. Results are rounded to the nearest value, with ties to even.
  */
-import { bitLength, formatMagnitude, insertDecimalPoint } from "./binary-decimal.ts";
+import { bitLength, formatMagnitude, insertDecimalPoint } from "./float-to-decimal.ts";
 
 /** The mantissa size, in bits, of literals and parsed numbers. */
 const defaultPrecision = 512;

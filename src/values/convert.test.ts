@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 import { convert } from "./convert.ts";
-import { valuesEqual } from "./equal.ts";
 import {
   boolType,
   dynamicType,
@@ -31,6 +30,7 @@ import {
   unknownValue,
   type Value,
 } from "./value.ts";
+import { valuesEqual } from "./value-equality.ts";
 
 const one = numberValue(1);
 const x = stringValue("x");

@@ -2,6 +2,7 @@
 import { BigFloat } from "./big-float.ts";
 import { objectOfType, withoutOptional } from "./concrete-type.ts";
 import { withMarks } from "./marks.ts";
+import { isElements, isEntries, stepType } from "./nested-values.ts";
 import type { Path, PathStep } from "./path.ts";
 import { hoistMarks, isSetOfUnknownSize } from "./set.ts";
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";
@@ -16,7 +17,6 @@ import {
   unknownValue,
   type Value,
 } from "./value.ts";
-import { isElements, isEntries, stepType } from "./walk.ts";
 
 export interface ConversionSuccess {
   readonly value: Value;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { valuesEqual } from "./equal.ts";
 import { containsMark, markPaths, marksDeep, unmark, unmarkDeep, withMark, withMarks } from "./marks.ts";
 import { at } from "./path.ts";
 import { markedSet } from "./set.ts";
 import { numberType } from "./type.ts";
 import { isMarked, listValue, mapValue, numberValue, objectValue, stringValue, type Value } from "./value.ts";
+import { valuesEqual } from "./value-equality.ts";
 
 const one = numberValue(1);
 const secret = withMark(stringValue("x"), "sensitive");

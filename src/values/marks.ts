@@ -1,7 +1,8 @@
 /** @module Adds, removes and restores the sensitive and ephemeral marks of values. */
+
+import { children, rebuild, setPath } from "./nested-values.ts";
 import type { Path } from "./path.ts";
 import type { Value, ValueMark } from "./value.ts";
-import { children, rebuild, setPath } from "./walk.ts";
 
 /** The marks that apply at one path inside a value. */
 export interface MarkedPath {

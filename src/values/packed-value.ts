@@ -3,9 +3,9 @@
  * attributes uses about a kilobyte, whereas an array of their values uses a fifth of that.
  */
 import { memoize } from "./memoize.ts";
+import { isEntries } from "./nested-values.ts";
 import type { Type } from "./type.ts";
 import type { Value } from "./value.ts";
-import { isEntries } from "./walk.ts";
 
 interface PackedObject {
   readonly type: Type;

@@ -5,9 +5,9 @@
  * null values come last. All other values are ordered by a string representation that cty calls the set hash.
  */
 import { BigFloat } from "./big-float.ts";
-import { Unknown, type Value } from "./data.ts";
-import { valuesEqual } from "./equal.ts";
-import { goQuote } from "./strings.ts";
+import { goQuote } from "./lexical-rules.ts";
+import { valuesEqual } from "./value-equality.ts";
+import { Unknown, type Value } from "./value-representation.ts";
 
 /** Compares two strings by their UTF-8 bytes, which is equivalent to comparing their code points. */
 export function compareText(a: string, b: string): number {

@@ -3,9 +3,9 @@
  * make its size unknown.
  */
 import { marksDeep, unmarkDeep, withMarks } from "./marks.ts";
+import { isElements, isWhollyKnown } from "./nested-values.ts";
 import type { Type } from "./type.ts";
 import { setValue, type Value } from "./value.ts";
-import { isElements, isWhollyKnown } from "./walk.ts";
 
 /**
  * Checks whether a set's size is known only after apply. This happens if it contains unknown values, which may turn out

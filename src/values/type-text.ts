@@ -1,7 +1,7 @@
 /** @module Formats types for messages and as type expressions. */
 
+import { isIdentifier } from "./lexical-rules.ts";
 import { compareText } from "./set-order.ts";
-import { isIdentifier } from "./strings.ts";
 import type { Type } from "./type.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** @module Computes keys for looking up values by their content. */
 import { createHash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
+import { isElements, isEntries } from "./nested-values.ts";
 import { Unknown, type Value } from "./value.ts";
-import { isElements, isEntries } from "./walk.ts";
 
 /**
  * Returns a SHA-256 digest of a value for use as a compact map key. As in a JSON plan, lists, sets and tuples are not

@@ -14,7 +14,6 @@
  * A value whose type is dynamic is either null or unknown.
  */
 import { BigFloat } from "./big-float.ts";
-import { Unknown, type UnknownValueRefinement, type Value, type ValueMark } from "./data.ts";
 import { sortedSet } from "./set-order.ts";
 import {
   boolType,
@@ -27,6 +26,7 @@ import {
   type Type,
   tupleOf,
 } from "./type.ts";
+import { Unknown, type UnknownValueRefinement, type Value, type ValueMark } from "./value-representation.ts";
 
 export {
   Unknown,
@@ -34,7 +34,7 @@ export {
   type Value,
   type ValueMark,
   type ValuePayload,
-} from "./data.ts";
+} from "./value-representation.ts";
 
 const unrefined = new Unknown();
 

@@ -3,7 +3,7 @@
  * be measured.
  */
 import { join } from "node:path";
-import { loadConfiguration } from "../../src/compiler/source/load.ts";
+import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startRun } from "../../src/engine/run.ts";
 import { keepHeapSmall } from "../../src/platform/v8/flags.ts";

@@ -10,11 +10,17 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { kinds } from "../../src/resources/index.ts";
+import { getPath } from "../../src/values/nested-values.ts";
 import { formatPath } from "../../src/values/path.ts";
-import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../src/values/plain.ts";
+import {
+  fromPlain,
+  isPlainObject,
+  type Plain,
+  type PlainObject,
+  toPlain,
+} from "../../src/values/plain-data.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown } from "../../src/values/value.ts";
-import { getPath } from "../../src/values/walk.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { contracts } from "./kinds.ts";
 

@@ -1,6 +1,6 @@
 /** @module Scripts and test cases that the contracts of the database kinds share. */
 import { quote } from "../../src/host/shell/script.ts";
-import type { PlainObject } from "../../src/values/plain.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 
 export const psql = (sql: string, database = "postgres"): string =>
   `cd / && runuser -u postgres -- psql -XqAt -d ${database} -c ${quote(sql)}`;

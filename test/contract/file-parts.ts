@@ -1,5 +1,5 @@
 /** @module Builds the contracts of kinds that manage a part of a file. */
-import type { PlainObject } from "../../src/values/plain.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 import type { KindContract } from "./kind-contract.ts";
 
 export const labTest = "kinds/file-kinds.test.ts";

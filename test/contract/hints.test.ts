@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";
-import type { Plain, PlainObject } from "../../src/values/plain.ts";
+import type { Plain, PlainObject } from "../../src/values/plain-data.ts";
 import { showValues } from "../../src/values/schema/schema.ts";
 import { contracts } from "./kinds.ts";
 

@@ -1,6 +1,6 @@
 /** @module The test data that the contract suite needs for a kind. Each file in `kinds/` exports one `contract`. */
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
-import type { PlainObject } from "../../src/values/plain.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 
 export interface KindContract {
   readonly type: string;

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { getKeepReason } from "../../src/core/objects/removes-object.ts";
+import { getKeepReason } from "../../src/core/objects/object-removal.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";

@@ -1,5 +1,5 @@
 /** @module Builds the ownership cases for several settings of one object on a lab host. */
-import type { PlainObject } from "../../src/values/plain.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 import type { OwnershipCase } from "./kind-contract.ts";
 
 interface SharedCaseOptions {

@@ -8,7 +8,7 @@ import type { Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
 import { createDriver, type StoredInstance } from "../../src/sdk/testing/harness.ts";
-import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import type { OwnershipCase } from "./kind-contract.ts";
 

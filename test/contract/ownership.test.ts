@@ -25,7 +25,7 @@ import type { Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { createDriver, type EngineSimulator } from "../../src/sdk/testing/harness.ts";
 import { formatPath } from "../../src/values/path.ts";
-import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { isUnknown, Unknown, type Value } from "../../src/values/value.ts";
 

@@ -4,9 +4,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { readState } from "../../src/engine/state/read-state.ts";
 import { selectInstances } from "../../src/engine/state/select-instances.ts";
 import { decodeStoredInstance, listStoredInstances } from "../../src/engine/state/stored-instances.ts";
+import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
-import { getPath } from "../../src/values/walk.ts";
 import { createEmbeddedFixture, type EmbeddedFixture, formatDiagnosticEvents } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;

@@ -1,5 +1,5 @@
 /** @module Test cases and exemption reasons that the contracts of several kinds share. */
-import type { PlainObject } from "../../src/values/plain.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 import type { OwnershipCase } from "./kind-contract.ts";
 
 export const noIdentity = "the kind has no identity settings, so every edit updates the same instance";

@@ -24,7 +24,7 @@ import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
-import { deriveAction } from "../../src/sdk/testing/rules.ts";
+import { deriveAction } from "../../src/sdk/testing/provider-response-assertions.ts";
 import type { Path } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";

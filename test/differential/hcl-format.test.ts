@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatText } from "../../src/lang/hcl/format/format.ts";
 import { printBody } from "../../src/lang/hcl/print/print.ts";
-import type { HclBody } from "../../src/lang/hcl/tree.ts";
+import type { HclBody } from "../../src/lang/hcl/syntax-tree.ts";
 import { bodies } from "./hcl-trees.ts";
 
 const environment = { ...process.env, TF_CLI_CONFIG_FILE: "/dev/null", CHECKPOINT_DISABLE: "1" };

@@ -2,7 +2,7 @@
  * @module Converts our syntax tree to the JSON format of `hcl2json`. Constants become values, other expressions become
  * their source text in `${…}`, and blocks are nested by their labels.
  */
-import type { Expression, HclBody, TemplatePart } from "../../src/lang/hcl/tree.ts";
+import type { Expression, HclBody, TemplatePart } from "../../src/lang/hcl/syntax-tree.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
 
 const source = ({ file, start, end }: Expression): string => file.text.slice(start, end);

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { parseFile } from "../../src/lang/hcl/parse/parse.ts";
 import { printBody } from "../../src/lang/hcl/print/print.ts";
-import type { Expression, HclBody } from "../../src/lang/hcl/tree.ts";
+import type { Expression, HclBody } from "../../src/lang/hcl/syntax-tree.ts";
 import { bodyToJson } from "./hcl-json.ts";
 import { bodies } from "./hcl-trees.ts";
 

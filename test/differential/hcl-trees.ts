@@ -14,7 +14,7 @@ import type {
   HclBody,
   SplatExpression,
   TemplatePart,
-} from "../../src/lang/hcl/tree.ts";
+} from "../../src/lang/hcl/syntax-tree.ts";
 
 const emptyRange = { file: new SourceFile("", ""), start: 0, end: 0 } as const;
 

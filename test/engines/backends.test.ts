@@ -6,9 +6,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { createHttpBackend } from "../../src/engine/state/backend/http-server.ts";
+import { createHttpBackend } from "../../src/engine/state/backend/http-backend.ts";
 import { parseHttpSettings } from "../../src/engine/state/backend/http-settings.ts";
-import { createPgBackend } from "../../src/engine/state/backend/pg-server.ts";
+import { createPgBackend } from "../../src/engine/state/backend/pg-backend.ts";
 import { parsePgSettings } from "../../src/engine/state/backend/pg-settings.ts";
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";

@@ -1,6 +1,6 @@
 /** @module Builds configurations in the JSON syntax that both engines read (`main.tf.json`). */
 import { providerAddress } from "../../provider/handshake.ts";
-import type { Plain, PlainObject } from "../../src/values/plain.ts";
+import type { Plain, PlainObject } from "../../src/values/plain-data.ts";
 
 export interface ResourceBlock {
   readonly type: string;

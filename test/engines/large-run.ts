@@ -8,7 +8,7 @@
  * {@link RunMeasurements} as JSON.
  * With an external engine, this process acts as both the CLI and the attached provider.
  */
-import { loadConfiguration } from "../../src/compiler/source/load.ts";
+import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";

@@ -4,12 +4,12 @@
  */
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import type { PropertyChange } from "../../revision/decision.ts";
+import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { markPaths, unmarkDeep, withMark } from "../../values/marks.ts";
+import { rebuild } from "../../values/nested-values.ts";
 import { isWithinPath } from "../../values/path.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { isNull, isUnknown, stringValue, type Value } from "../../values/value.ts";
-import { rebuild } from "../../values/walk.ts";
 
 /** The string that replaces a sensitive value in a snapshot. */
 export const sensitiveValue = "(sensitive value)";

@@ -1,6 +1,6 @@
 /** @module The `cron-without-mailto` rule reports cron jobs that do not set `MAILTO`. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { getStringSetting, getUncommentedText, isPresentResource, isSet } from "./instance.ts";
+import { getStringSetting, getUncommentedText, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const job = { name: '"backup"', schedule: '"@daily"', command: '"/usr/local/bin/backup"' };

@@ -9,7 +9,7 @@ import {
   getStringSetting,
   getUncommentedText,
   isPresentResource,
-} from "./instance.ts";
+} from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";
 
 const knownDatabase =

@@ -2,7 +2,7 @@
 import { type FirewallRule, findEffectiveRule, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
-import { getLogin, getStringSetting, groupByMachine, isPresentResource, isSet } from "./instance.ts";
+import { getLogin, getStringSetting, groupByMachine, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const ruleSettings = ["port", "protocol", "source", "action"];

@@ -1,6 +1,6 @@
 /** @module The `fleet-share` rule reports plans that change too large a percentage of the hosts. */
 import { optional } from "../loaders/validation.ts";
-import { getHostName, getKindName } from "./instance.ts";
+import { getHostName, getKindName } from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";
 
 const changingEffects = ["new", "taken_over", "updated", "replaced", "removed", "runs"];

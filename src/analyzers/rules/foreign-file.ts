@@ -3,7 +3,7 @@
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";
 import { optional } from "../loaders/validation.ts";
-import { fileKinds, getStringSetting, isPresentResource } from "./instance.ts";
+import { fileKinds, getStringSetting, isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const generatedFiles: readonly (readonly [path: RegExp, tool: string, instead: string])[] = [

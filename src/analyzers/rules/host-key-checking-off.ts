@@ -6,7 +6,7 @@ import {
   getStringSetting,
   getUncommentedText,
   isPresentResource,
-} from "./instance.ts";
+} from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";
 
 const checkingDisabledPattern = /StrictHostKeyChecking[\s="']+(?:no|off|false)\b/i;

@@ -2,7 +2,7 @@
  * @module The `key-options-prefix` rule reports `authorized_keys` lines that put options in front of an interpolated
  * key, as in `restrict ${var.key}`.
  */
-import { isPresentResource } from "./instance.ts";
+import { isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** Matches a quoted option value, in which sshd(8) treats `\"` as a literal quotation mark. */

@@ -9,7 +9,7 @@ import {
   getStringSetting,
   groupByMachine,
   isPresentResource,
-} from "./instance.ts";
+} from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** The configuration paths of services whose files are not named after the service. */

@@ -1,6 +1,6 @@
 /** @module The `open-sudoers` rule reports overly permissive sudo rules. */
 import { asArray } from "../../values/json/json-tree.ts";
-import { fileKinds, getStringSetting, getUncommentedText, isPresentResource } from "./instance.ts";
+import { fileKinds, getStringSetting, getUncommentedText, isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** @module The `pipe-to-shell` rule reports scripts that pass a download directly to an interpreter. */
 import type { ResourceChange } from "../analyzer.ts";
-import { getKnownText, getUncommentedText, isPresentResource } from "./instance.ts";
+import { getKnownText, getUncommentedText, isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const scriptSettings = [

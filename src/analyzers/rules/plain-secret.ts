@@ -1,7 +1,7 @@
 /** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
 import { at, formatPath } from "../../values/path.ts";
 import { findSecrets } from "../secret-patterns.ts";
-import { getKindName, getUncommentedText, isPresentResource, isSet } from "./instance.ts";
+import { getKindName, getUncommentedText, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** Matches credential settings. Plans mask them, but a literal value is still exposed in the repository. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { builtInAnalyzers } from "../loaders/built-in.ts";
+import { builtInAnalyzers } from "../loaders/built-in-analyzers.ts";
 import { buildCircuitText, lintText, step, summarizeAnalysis } from "../testing/lint-text.ts";
 
 const settings =

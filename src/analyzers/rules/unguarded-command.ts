@@ -1,6 +1,6 @@
 /** @module The `unguarded-command` rule reports command steps that have no run condition. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { isPresentResource, isSet } from "./instance.ts";
+import { isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 export const unguardedCommand: BuiltInRule = {

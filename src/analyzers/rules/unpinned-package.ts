@@ -3,7 +3,7 @@
 import { asArray } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";
 import { listOf, nonEmptyString, optional } from "../loaders/validation.ts";
-import { getStringSetting, isPresentResource, isSet } from "./instance.ts";
+import { getStringSetting, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 export const unpinnedPackage: BuiltInRule = {

@@ -1,6 +1,6 @@
 /** @module The `world-writable` rule reports modes that give every user write access. */
 import { isOctalMode, parseModeChange } from "../../values/file-mode.ts";
-import { getKindName, getStringSetting, isPresentResource, isSet } from "./instance.ts";
+import { getKindName, getStringSetting, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const modeSettings = ["mode", "create_mode", "file_mode", "directory_mode", "key_mode"];

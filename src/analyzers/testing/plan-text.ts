@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { buildStaticPlan, type Plan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { AnalyzerInput } from "../input/deployment.ts";
+import { AnalyzerInput } from "../input/analyzer-input.ts";
 import { compileText } from "./lint-text.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** @module Analyzes a configuration without reading the state or connecting to hosts. */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
+import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import { createFailedAnalysis, type PlanAnalysisResult } from "../../analyzers/finding.ts";
-import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
-import type { AnalyzerSelection } from "../../analyzers/selection.ts";
+import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";

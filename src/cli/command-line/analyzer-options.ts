@@ -1,5 +1,5 @@
 /** @module Declares the options of the commands that run analyzers. */
-import type { AnalyzerSelection } from "../../analyzers/selection.ts";
+import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { OptionSpec, ParsedOptions } from "./option.ts";

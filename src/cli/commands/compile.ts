@@ -23,8 +23,12 @@ import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { validateHosts } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { grantAccess, isBoundaryError, isCheckoutUntrusted } from "../../platform/files/boundary.ts";
-import { findWorkingTree } from "../../platform/files/checkout.ts";
+import { findWorkingTree } from "../../platform/files/checkout-directories.ts";
+import {
+  grantAccess,
+  isBoundaryError,
+  isCheckoutUntrusted,
+} from "../../platform/files/file-access-boundary.ts";
 import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";

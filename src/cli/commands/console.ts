@@ -2,7 +2,7 @@
 
 import { createInterface } from "node:readline";
 import type { ExpressionConsole } from "../../engine/index.ts";
-import { showValue } from "../../values/show.ts";
+import { showValue } from "../../values/format-value.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";

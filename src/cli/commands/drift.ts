@@ -19,11 +19,11 @@ import { getSelectionNames, toProject } from "../engine-requests.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import { type DriftedInstance, findDriftedInstances, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
-import { wereAllHostsReached } from "../render/unread-hosts.ts";
-import { preparePoolOptions, withSessions } from "../sessions.ts";
-import { type ReportBuilderSetter, withDocument } from "../terminal/document.ts";
+import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
+import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
+import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
-import { createReporter } from "../terminal/reporter.ts";
+import { type ReportBuilderSetter, withDocument } from "../terminal/report-output.ts";
 
 type DriftOption =
   | StateOption

@@ -1,5 +1,5 @@
 /** @module Implements `conn3x explain`, which describes a diagnostic code or an analyzer rule. */
-import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
+import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";

@@ -14,7 +14,7 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
-import { checkAccess, grantAccess, isBoundaryError } from "../../platform/files/boundary.ts";
+import { checkAccess, grantAccess, isBoundaryError } from "../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { writeFileSync } from "../../platform/files/write.ts";
 import type { CommandContext, ExitCode } from "../command.ts";

@@ -11,9 +11,9 @@ import type {
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getLockTimeout, toProject } from "../engine-requests.ts";
-import { preparePoolOptions, withSessions } from "../sessions.ts";
+import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
+import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
-import { createReporter } from "../terminal/reporter.ts";
 
 type ImportOption = StateOption | EngineOption | LockOption | LoginOption | InteractiveInputOption;
 

@@ -8,7 +8,7 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, RepeatableOptionSpec } from "../command-line/option.ts";
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { exampleText } from "../configuration/example.ts";
+import { exampleText } from "../configuration/example-configuration.ts";
 import { createConnector, getLockTimeout } from "../engine-requests.ts";
 
 type InitOption =

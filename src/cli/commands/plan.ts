@@ -9,7 +9,7 @@ import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
 import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
-import { wereAllHostsReached } from "../render/unread-hosts.ts";
+import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
 import { withPlan } from "../run-session.ts";
 
 type PlanOption =

@@ -13,7 +13,7 @@ import type {
 import type { LoginOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
-import { createWarningHandler, preparePoolOptions } from "../sessions.ts";
+import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 

@@ -23,7 +23,7 @@ import type {
 import { createStateRequest } from "../engine-requests.ts";
 import { type DisplayedInstance, renderState } from "../render/state.ts";
 import { type PlanSettings, withPlan } from "../run-session.ts";
-import { isDocument } from "../terminal/document.ts";
+import { isDocument } from "../terminal/report-output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type ShowCommandOption = StateOption | EngineOption | PlanDisplayOption | BooleanOptionSpec<"json">;

@@ -1,9 +1,9 @@
 /** @module Formats the drift, changes, summary and outputs of a plan as lines of OpenTofu's machine-readable UI. */
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/json/index.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { getResourceFields, type JsonLineFormatter } from "./ui-line.ts";
 
 export function formatPlanLines(plan: Plan, line: JsonLineFormatter, urnOf: UrnResolver): string {

@@ -17,7 +17,7 @@ import {
   type GeneratedModuleVariant,
   objectType,
   renderModule,
-} from "./type-text.ts";
+} from "./typescript-types.ts";
 
 export async function constructCircuits(form: GeneratedModuleVariant): Promise<string> {
   return renderModule(form, [

@@ -11,7 +11,7 @@ import {
   type GeneratedModuleVariant,
   objectType,
   renderModule,
-} from "./type-text.ts";
+} from "./typescript-types.ts";
 
 /**
  * The settings that are left out of the generated TypeScript settings types. Users pass them as step options, or the

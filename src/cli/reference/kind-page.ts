@@ -1,7 +1,7 @@
 /** @module Renders the reference page of a step or handler kind. */
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { code, codeBlock, page } from "./markdown.ts";
-import { attributesTable, settingsTable } from "./settings.ts";
+import { attributesTable, settingsTable } from "./settings-tables.ts";
 
 /**
  * Checks whether a reference entry describes `conn3x_facts`. Users never declare this resource as a step. The compiler

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "vitest";
-import { loadConfiguration } from "../../compiler/source/load.ts";
+import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
 import { createProvider } from "../../core/create-provider.ts";
 import { validateConfiguration } from "../../engine/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";

@@ -1,5 +1,5 @@
 /** @module Renders a reference page for each built-in analyzer rule, and an index of the rules. */
-import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
+import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 

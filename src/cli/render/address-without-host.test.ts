@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatAddressWithoutHost } from "./fold-changes.ts";
+import { formatAddressWithoutHost } from "./group-identical-changes.ts";
 import { instanceFromAddress } from "./instance-from-address.ts";
 
 test.each([

@@ -19,7 +19,7 @@ import { type HostResults, summarizeHostResults } from "./circuits/host-results.
 import { describeSkippedHosts } from "./circuits/run-scope.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { hasNoHostObject } from "./plan.ts";
-import { collectHosts, describeUnreadAfterApply } from "./unread-hosts.ts";
+import { collectHosts, describeUnreadAfterApply } from "./unrefreshed-hosts.ts";
 
 export interface ApplyOutcomeRenderOptions {
   readonly colors: Colors;

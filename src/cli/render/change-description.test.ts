@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from "vitest";
-import type { Decision, InstancePlanAction, Reason } from "../../revision/decision.ts";
+import type { Decision, InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
 import { at } from "../../values/path.ts";
 import { boolValue } from "../../values/value.ts";
 import { describeChange, formatNameList } from "./change-description.ts";

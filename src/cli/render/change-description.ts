@@ -1,9 +1,9 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 import type { PlannedChange } from "../../engine/index.ts";
-import type { KeepOnHostReason, Reason } from "../../revision/decision.ts";
+import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 
 /**
  * Lookup functions for the other resources that a plan explanation mentions, as in "because config will be updated".

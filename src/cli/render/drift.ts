@@ -6,9 +6,10 @@
 import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import type { PropertyChange } from "../../revision/decision.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
+import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
+import { type CircuitSectionOptions, renderSections } from "./circuits/circuit-sections.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import {
   describeUnchanged,
@@ -16,7 +17,6 @@ import {
   type InstanceDescription,
 } from "./circuits/row-grouping.ts";
 import { describeCoverage } from "./circuits/run-scope.ts";
-import { type CircuitSectionOptions, renderSections } from "./circuits/sections.ts";
 import {
   collectHosts,
   describeUnreadHosts,
@@ -24,7 +24,7 @@ import {
   formatHostCount,
   formatOnHosts,
   selectComparedChanges,
-} from "./unread-hosts.ts";
+} from "./unrefreshed-hosts.ts";
 
 /** An instance whose object differs from the last applied state. */
 export interface DriftedInstance {

@@ -4,17 +4,17 @@ import type { Colors } from "picocolors/types";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
-import type { InstancePlanAction } from "../../revision/decision.ts";
+import type { InstancePlanAction } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
+import { renderSections } from "./circuits/circuit-sections.ts";
 import { createPlanListing } from "./circuits/row-grouping.ts";
 import { describeCoverage, renderRolloutOrder } from "./circuits/run-scope.ts";
-import { renderSections } from "./circuits/sections.ts";
 import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { findDriftedInstances, renderDrift } from "./drift.ts";
-import { foldChanges, formatAddressWithoutHost, type GroupedPlanEntry } from "./fold-changes.ts";
-import { type ChangeSymbol, formatLine, markColor } from "./line.ts";
+import { foldChanges, formatAddressWithoutHost, type GroupedPlanEntry } from "./group-identical-changes.ts";
+import { type ChangeSymbol, formatLine, markColor } from "./plan-line.ts";
 import { getActionMark } from "./resource-block.ts";
 import {
   collectHosts,
@@ -23,7 +23,7 @@ import {
   formatHostCount,
   formatOnHosts,
   selectComparedChanges,
-} from "./unread-hosts.ts";
+} from "./unrefreshed-hosts.ts";
 import { diffLines, valuesDiffer } from "./value-diff.ts";
 import { createLabelFormatter, defaultFormatter } from "./value-lines.ts";
 

@@ -19,7 +19,6 @@ import {
 import { renderRolloutOrder } from "./circuits/run-scope.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
-import { line } from "./line.ts";
 import {
   belongsToCircuit,
   isEmptyPlan,
@@ -28,6 +27,7 @@ import {
   renderPlan,
   renderResources,
 } from "./plan.ts";
+import { line } from "./plan-line.ts";
 
 export interface RunReport {
   /** The title of the report, such as `Conn3x plan`. */

@@ -2,11 +2,11 @@
  * @module Renders a planned change as a `resource` block with its attribute diffs, in the style of an OpenTofu plan.
  */
 import type { PlannedChange } from "../../engine/index.ts";
-import type { Decision, InstancePlanAction } from "../../revision/decision.ts";
+import type { Decision, InstancePlanAction } from "../../revision/plan-decision.ts";
 import type { Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
-import { type ChangeSymbol, hiddenLine, line, type PlanOutputLine } from "./line.ts";
+import { type ChangeSymbol, hiddenLine, line, type PlanOutputLine } from "./plan-line.ts";
 import { type DiffStyle, diffLines, entryDiffLines, valuesDiffer } from "./value-diff.ts";
 import { createLabelFormatter, getEntries, type ValueFormatter, valueLines } from "./value-lines.ts";
 

@@ -1,10 +1,10 @@
 /** @module Renders the state as text, with a resource block for each instance. */
 import type { Colors } from "picocolors/types";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
+import { showValue } from "../../values/format-value.ts";
 import { compareText } from "../../values/set-order.ts";
-import { showValue } from "../../values/show.ts";
 import type { Value } from "../../values/value.ts";
-import { formatLine, line } from "./line.ts";
+import { formatLine, line } from "./plan-line.ts";
 import { objectLines } from "./resource-block.ts";
 import { defaultFormatter, isHidden } from "./value-lines.ts";
 

@@ -1,6 +1,6 @@
 /** @module Renders the difference between two strings as a unified diff. */
 import { structuredPatch } from "diff";
-import { type ChangeSymbol, line, type PlanOutputLine } from "./line.ts";
+import { type ChangeSymbol, line, type PlanOutputLine } from "./plan-line.ts";
 
 /** The number of unchanged lines that are shown around each change. */
 const contextLines = 3;

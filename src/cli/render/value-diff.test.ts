@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { valuesEqual } from "../../values/equal.ts";
 import { withMark } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
 import {
@@ -13,6 +12,7 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { diffLines } from "./value-diff.ts";
 import { defaultFormatter } from "./value-lines.ts";
 

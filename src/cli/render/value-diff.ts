@@ -3,11 +3,17 @@
  * unified diff, and unchanged values are replaced by a count.
  */
 import { isBinary } from "../../diagnostics/terminal-text.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
 import { isWithinPath, type Path, pathEquals } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries } from "../../values/walk.ts";
-import { type ChangeSymbol, hiddenLine, type LineAnnotation, line, type PlanOutputLine } from "./line.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import {
+  type ChangeSymbol,
+  hiddenLine,
+  type LineAnnotation,
+  line,
+  type PlanOutputLine,
+} from "./plan-line.ts";
 import { textDiff } from "./text-diff.ts";
 import {
   createLabelFormatter,

@@ -2,11 +2,11 @@
 
 import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { BigFloat } from "../../values/big-float.ts";
+import { isIdentifier } from "../../values/lexical-rules.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
 import type { Path, PathStep } from "../../values/path.ts";
-import { isIdentifier } from "../../values/strings.ts";
 import { isMarked, isNull, isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries } from "../../values/walk.ts";
-import { type ChangeSymbol, type LineAnnotation, line, type PlanOutputLine } from "./line.ts";
+import { type ChangeSymbol, type LineAnnotation, line, type PlanOutputLine } from "./plan-line.ts";
 
 export const knownAfterApply = "(known after apply)";
 export const sensitiveText = "(sensitive value)";

@@ -3,10 +3,10 @@ import { providerSchema } from "../../core/index.ts";
 import type { Plan } from "../../engine/index.ts";
 import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { getEntries } from "../render/value-lines.ts";
 
 export interface SnapshotDifference {

@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Plan } from "../../engine/index.ts";
 import { readSnapshot } from "../../engine/json/index.ts";
 import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
-import { isDocument } from "../terminal/document.ts";
+import { isDocument } from "../terminal/report-output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { compareWithSnapshot } from "./compare.ts";
 import { formatComparison, formatComparisonJson } from "./show-comparison.ts";

@@ -7,7 +7,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { createLineFormatter } from "../json/ui-line.ts";
 import { toRedactedJson } from "../json/value-json.ts";
-import { formatLine, line } from "../render/line.ts";
+import { formatLine, line } from "../render/plan-line.ts";
 import { entryDiffLines } from "../render/value-diff.ts";
 import { defaultFormatter } from "../render/value-lines.ts";
 import type { SnapshotComparison, SnapshotDifference } from "./compare.ts";

@@ -9,7 +9,7 @@ import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { createHints } from "../explain/hints.ts";
-import { processOutput, type StandardOutputWriter } from "./output.ts";
+import { processOutput, type StandardOutputWriter } from "./standard-streams.ts";
 
 /**
  * The input and output of a command.

@@ -5,14 +5,14 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { resolveExpression } from "../lower/resolve.ts";
-import { rewriteExpression } from "../lower/rewrite.ts";
+import { resourceName } from "../generated-names.ts";
+import { resolveExpression } from "../lower/resolve-references.ts";
+import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "../lower/scope.ts";
-import { resourceName } from "../names.ts";
-import { hostNameVariable } from "./interface.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import { hostNameVariable } from "./module-interface-names.ts";
 
 /**
  * Creates the scope for the per-host arguments of a module call, such as `when`. These arguments are compiled into a

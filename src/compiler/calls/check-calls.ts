@@ -5,14 +5,14 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute } from "../../lang/hcl/tree.ts";
+import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { readLiteralString } from "../declare/literal-arguments.ts";
-import { collectConfigurations } from "../emit/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import { collectConfigurations } from "../emit/module-tree-files.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { Circuit, Configuration, ModuleCall } from "../model.ts";
 
 /**

@@ -4,17 +4,17 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkBoolean } from "../check/literal-values.ts";
-import { declareAllowances } from "../declare/allowances.ts";
+import { declareAllowances } from "../declare/allow-findings.ts";
 import type { ModuleCallDeclaration } from "../declare/declaration.ts";
-import { fleetAttributes } from "../declare/fleet.ts";
+import { fleetAttributes } from "../declare/host-execution-settings.ts";
 import { readNameLabel } from "../declare/labels.ts";
 import { declareModule } from "../declare/module.ts";
 import { readReferenceList } from "../declare/reference-list.ts";
 import { readNotifications, readRunOnce } from "../declare/step.ts";
 import { declareTags } from "../declare/tags.ts";
-import { isNullLiteral } from "../hosts/literal.ts";
+import { isNullLiteral } from "../hosts/literal-expressions.ts";
 import type { Configuration } from "../model.ts";
 import { checkCallable, circuitCallArguments, selectCalledCircuit } from "./check-calls.ts";
 

@@ -3,16 +3,16 @@
  * variable.
  */
 import { findReferences } from "../../lang/eval/references.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { ModuleCallDeclaration } from "../declare/declaration.ts";
+import { hostsLocalName, resourceName } from "../generated-names.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/login.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
 import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
-import type { LoweringContext } from "../lower/member.ts";
-import { resolveExpression } from "../lower/resolve.ts";
+import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
+import type { LoweringContext } from "../lower/step-or-handler.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { ModuleCall } from "../model.ts";
-import { hostsLocalName, resourceName } from "../names.ts";
 import { createCallScope, resolveForAllHosts } from "./call-scope.ts";
 import {
   buildAllHosts,
@@ -21,7 +21,7 @@ import {
   failedWhenPlaceholder,
   hostNameVariable,
   whenVariable,
-} from "./interface.ts";
+} from "./module-interface-names.ts";
 
 /**
  * Lowers a `module` block in a circuit to an ordinary module call.

@@ -4,14 +4,14 @@
  */
 
 import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host/login/index.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
+import { inheritedHostsLocalName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
-import { inheritedHostsLocalName } from "../names.ts";
-import { buildCircuitChanges } from "./changes.ts";
-import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./interface.ts";
+import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./module-interface-names.ts";
+import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The variables, local values and outputs that the compiler adds to a circuit module. */
 export interface ModuleInterface {

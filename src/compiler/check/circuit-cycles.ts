@@ -2,7 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 

@@ -5,11 +5,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
-import { isKnownString } from "../hosts/literal.ts";
-import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
+import { isKnownString } from "../hosts/literal-expressions.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-value-analysis.ts";
 import { describeLiteral } from "./literal-values.ts";
 
 /** Functions whose result is always a list. */

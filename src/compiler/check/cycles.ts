@@ -1,9 +1,9 @@
 /** @module Detects dependency cycles between resources and local values. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { collectResourceExpressions } from "../lower/expressions.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { NamedExpression, Resource } from "../model.ts";
 
 /** A dependency of a graph node, with the source range that causes it. */

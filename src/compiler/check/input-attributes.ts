@@ -6,12 +6,12 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
-import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
+import type { Expression, ObjectItem } from "../../lang/hcl/syntax-tree.ts";
 import type { Type } from "../../values/type.ts";
-import { literalKey } from "../hosts/literal.ts";
+import { literalKey } from "../hosts/literal-expressions.ts";
 import type { VariableBlock } from "../model.ts";
 
 /**

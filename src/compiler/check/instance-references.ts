@@ -5,9 +5,9 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
+import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/syntax-tree.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Resource } from "../model.ts";
 
 /** The resource that a reference points to, together with the definition of its resource type. */

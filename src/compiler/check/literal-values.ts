@@ -2,8 +2,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { isNullLiteral, literalString } from "../hosts/literal.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
 type LiteralKind = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
 

@@ -2,9 +2,9 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, Expression } from "../../lang/hcl/tree.ts";
-import { isGeneratedName } from "../calls/interface.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { ModuleCall } from "../model.ts";
 
 /** Returns an error for each module reference that has an unknown output or lacks a required instance key. */

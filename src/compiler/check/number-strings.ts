@@ -4,9 +4,9 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
-import { hasRedundantZeros } from "../../values/strings.ts";
+import { hasRedundantZeros } from "../../values/lexical-rules.ts";
 import type { Type } from "../../values/type.ts";
 
 /**

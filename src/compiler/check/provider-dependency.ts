@@ -2,8 +2,8 @@
  * @module Detects expressions that depend on the Conn3x provider. The provider configuration must not contain them,
  * because OpenTofu configures a provider before it uses the provider's resources, data sources or functions.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 
 /** The expressions of local values, keyed by name. */
 export type LocalValues = ReadonlyMap<string, Expression>;

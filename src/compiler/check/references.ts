@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   findClosestName,
@@ -11,14 +11,14 @@ import {
   suggestOrListChoices,
   suggestText,
 } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, Expression, VariableExpression } from "../../lang/hcl/tree.ts";
-import { invalidExpressionRoot } from "../../lang/hcl/tree.ts";
+import type { AttributeAccess, Expression, VariableExpression } from "../../lang/hcl/syntax-tree.ts";
+import { invalidExpressionRoot } from "../../lang/hcl/syntax-tree.ts";
 import { typeAddress } from "../../values/address.ts";
-import { isGeneratedName } from "../calls/interface.ts";
+import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { isHostsLocalName } from "../generated-names.ts";
 import { collectIteratorNames, collectResourceExpressions } from "../lower/expressions.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Configuration, SkippedDeclarations } from "../model.ts";
-import { isHostsLocalName } from "../names.ts";
 
 /** The parts of a configuration that can contain references or be referred to. */
 export type DeclaredObjects = Pick<

@@ -5,9 +5,9 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { VariablesAndLocals } from "../hosts/infer-shape.ts";
-import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-value-analysis.ts";
 
 /** Reports a `hosts` expression that is known to be sensitive. Returns false if it reported an error. */
 export function checkNotSensitive(

@@ -5,13 +5,13 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
-import { isNeverNull, isNullLiteral } from "../hosts/literal.ts";
-import { buildAt } from "../lower/build.ts";
+import { isNeverNull, isNullLiteral } from "../hosts/literal-expressions.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 import { checkNumberStrings } from "./number-strings.ts";
 
 export interface SettingsValidationContext {

@@ -4,11 +4,11 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
+import type { AttributeAccess, IndexAccess } from "../../lang/hcl/syntax-tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
-import { literalKey, literalKeys } from "../hosts/literal.ts";
+import { literalKey, literalKeys } from "../hosts/literal-expressions.ts";
 
 /**
  * Returns an error if a step reference has an unknown or unexpected instance key.

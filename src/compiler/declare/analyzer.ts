@@ -2,8 +2,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { AnalyzerBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { readIdentifierLabel } from "./labels.ts";

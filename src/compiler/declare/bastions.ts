@@ -6,9 +6,9 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { jumpHostSecrets, jumpHostSettingNames, missingBastionAddressError } from "../../host/login/index.ts";
-import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { isNullLiteral, literalKey } from "../hosts/literal.ts";
-import { buildAt } from "../lower/build.ts";
+import type { Block, Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
+import { isNullLiteral, literalKey } from "../hosts/literal-expressions.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 import { readBody } from "./body-reader.ts";
 import { readDynamicBlock } from "./dynamic-block.ts";
 

@@ -2,11 +2,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
-import { isNullLiteral } from "../hosts/literal.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { isNullLiteral } from "../hosts/literal-expressions.ts";
 import { checkNoLabels } from "./labels.ts";
 
 /** The arguments and nested blocks that a block body may contain. */

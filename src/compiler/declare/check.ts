@@ -2,7 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import type { CheckBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";

@@ -6,8 +6,8 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { readBody } from "./body-reader.ts";
 import type { CircuitDeclaration, CircuitMove, CircuitRename, StepOrModuleRename } from "./declaration.ts";

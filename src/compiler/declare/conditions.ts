@@ -4,7 +4,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { findReferences } from "../../lang/eval/references.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CustomCondition } from "../model.ts";
 import { type BlockBodyContent, readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";

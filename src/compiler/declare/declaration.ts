@@ -3,7 +3,7 @@
  * rewritten.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, RetrySettings } from "../model.ts";
 

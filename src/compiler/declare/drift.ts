@@ -2,13 +2,13 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { explainIgnoreRestriction, ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { checkSettings } from "../check/settings.ts";
-import { literalString } from "../hosts/literal.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { KindDeclaration } from "./declaration.ts";
 
 /**

@@ -6,7 +6,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { readIteratorName } from "../lower/expressions.ts";
 import { readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";

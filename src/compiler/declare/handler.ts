@@ -4,8 +4,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
-import { declareAllowances } from "./allowances.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
+import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
 import { declareKind } from "./kind.ts";

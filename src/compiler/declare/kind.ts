@@ -2,11 +2,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
-import { factsType } from "../names.ts";
+import { factsType } from "../generated-names.ts";
 import type { KindDeclaration, KindRegistry } from "./declaration.ts";
 import { convertTemplateToFile } from "./template.ts";
 

@@ -2,11 +2,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, BlockLabel } from "../../lang/hcl/tree.ts";
-import { isIdentifier } from "../../values/strings.ts";
-import { validateName } from "../names.ts";
+import type { Block, BlockLabel } from "../../lang/hcl/syntax-tree.ts";
+import { isIdentifier } from "../../values/lexical-rules.ts";
+import { validateName } from "../generated-names.ts";
 
 /** Returns the name label of a circuit, step, handler or module. Returns undefined after reporting invalid labels. */
 export function readNameLabel(

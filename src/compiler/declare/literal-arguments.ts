@@ -2,8 +2,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 
 /**
  * Reads an argument that must be a string literal, and reports an error if it is not. Returns an empty string if the

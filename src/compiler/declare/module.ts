@@ -2,13 +2,13 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { isGeneratedName } from "../calls/interface.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isGeneratedName } from "../calls/module-interface-names.ts";
 import { checkInputAttributes } from "../check/input-attributes.ts";
 import { describeLiteral } from "../check/literal-values.ts";
-import { literalString } from "../hosts/literal.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { Configuration, ModuleCall } from "../model.ts";
 import { readModuleSource, readyMadeName } from "../source/module-source.ts";
 import { readIdentifierLabel } from "./labels.ts";

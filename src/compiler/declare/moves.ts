@@ -2,7 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { parseAddress } from "../address.ts";
 import type { ImportBlock, MovedBlock, RemovedBlock, ResourceOrModuleAddress } from "../model.ts";
 import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";

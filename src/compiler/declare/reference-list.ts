@@ -2,7 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 
 /** The names in a reference without its indices, such as `["aws_instance", "web"]`. */
 export type ReferencePath = readonly string[];

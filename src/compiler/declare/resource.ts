@@ -2,12 +2,12 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Attribute, Block, BlockLabel, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, BlockLabel, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";
-import { isIdentifier } from "../../values/strings.ts";
+import { isIdentifier } from "../../values/lexical-rules.ts";
 import { checkSettings } from "../check/settings.ts";
 import { findDirectDependencies, getReferencedAddress } from "../lower/dependencies.ts";
 import type { Resource } from "../model.ts";

@@ -5,18 +5,24 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { buildAllHosts } from "../calls/interface.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { buildAllHosts } from "../calls/module-interface-names.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { readHostObject } from "../hosts/host-definition.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
-import { isKnownString, isNeverNull, isNullLiteral, literalKey, literalString } from "../hosts/literal.ts";
+import {
+  isKnownString,
+  isNeverNull,
+  isNullLiteral,
+  literalKey,
+  literalString,
+} from "../hosts/literal-expressions.ts";
 import { circuitHostTarget, externalHostTarget, type LoginTargetHost } from "../hosts/login.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { resolveExpression } from "../lower/resolve.ts";
+import { resolveExpression } from "../lower/resolve-references.ts";
 import type { CircuitNameScope } from "../lower/scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
 /** Returns the host that a step with `run_on` logs in to, and reports an invalid `run_on` value. */

@@ -13,8 +13,8 @@ import {
   sharedSshSettings,
   warnOfRepeatedJumpHosts,
 } from "../../host/login/index.ts";
-import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { literalKey } from "../hosts/literal.ts";
+import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
+import { literalKey } from "../hosts/literal-expressions.ts";
 import { toValidatorEntries, toValidatorInput } from "../hosts/validator-input.ts";
 import { jumpHostsFromBlocks } from "./bastions.ts";
 import { readBody, readSingleBlock } from "./body-reader.ts";

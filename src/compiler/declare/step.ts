@@ -4,11 +4,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { checkAttempts, checkBoolean, checkDuration } from "../check/literal-values.ts";
-import { literalString } from "../hosts/literal.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { RetrySettings } from "../model.ts";
-import { declareAllowances } from "./allowances.ts";
+import { declareAllowances } from "./allow-findings.ts";
 import { taskKeywordAdvice } from "./ansible-keywords.ts";
 import { type BlockBodySchema, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";

@@ -2,10 +2,10 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
-import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
-import { isInvalidExpression } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
+import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 
 /** Returns the distinct tags of a step or module. Invalid tags are reported and omitted. */
 export function declareTags(attribute: Attribute | undefined, report: DiagnosticCallback): readonly string[] {

@@ -2,11 +2,11 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { checkSettings } from "../check/settings.ts";
-import { isNullLiteral } from "../hosts/literal.ts";
-import { buildAt } from "../lower/build.ts";
+import { isNullLiteral } from "../hosts/literal-expressions.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 
 export function convertTemplateToFile(block: Block, report: DiagnosticCallback): Block {
   const body = checkSettings(

@@ -3,9 +3,9 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { CustomCondition, VariableBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";

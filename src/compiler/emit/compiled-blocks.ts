@@ -1,11 +1,11 @@
 /** @module Lists the blocks that each circuit compiles to, in output order. */
 import { basename } from "node:path";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
-import { isGeneratedName } from "../calls/interface.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
+import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { hostsLocalName, inheritedHostsLocalName } from "../generated-names.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
-import { hostsLocalName, inheritedHostsLocalName } from "../names.ts";
-import { getSourceType } from "../source/source-set.ts";
+import { getSourceType } from "../source/configuration-files.ts";
 import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
 
 /** A block that the compiler generates. */

@@ -2,14 +2,14 @@
 import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
-import type { Block } from "../../lang/hcl/tree.ts";
-import { buildAt } from "../lower/build.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { buildProviderBlock } from "../lower/provider-logins.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
-import { overrideFileName, withHeader } from "../outputs/header.ts";
-import { isJsonSource } from "../source/source-set.ts";
+import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
+import { isJsonSource } from "../source/configuration-files.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
-import { getOverrideSource } from "./override.ts";
+import { getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
 
 /**

@@ -3,9 +3,9 @@
  *
  * Source: HCL JSON Syntax Specification, "Structural Elements"; OpenTofu's "JSON Configuration Syntax".
  */
-import type { Attribute, Block, HclBody } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { getAttributeForm } from "../json/attribute-form.ts";
+import { getAttributeForm } from "../json/string-interpretation.ts";
 import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 
 /** A tree that groups blocks by type and labels, as the JSON syntax requires. */

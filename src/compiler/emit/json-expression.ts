@@ -5,9 +5,14 @@
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
 import { printExpression } from "../../lang/hcl/print/print.ts";
-import type { Expression, ObjectExpression, TemplateExpression, TemplatePart } from "../../lang/hcl/tree.ts";
+import type {
+  Expression,
+  ObjectExpression,
+  TemplateExpression,
+  TemplatePart,
+} from "../../lang/hcl/syntax-tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { literalKey, literalString } from "../hosts/literal.ts";
+import { literalKey, literalString } from "../hosts/literal-expressions.ts";
 
 /**
  * Converts an ordinary expression to OpenTofu's JSON syntax. OpenTofu interprets every string in the result as a

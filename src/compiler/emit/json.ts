@@ -1,12 +1,12 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in JSON syntax. */
 import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
-import { overrideFileName, withJsonHeader } from "../outputs/header.ts";
+import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { providerSource } from "./hcl.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";
-import { getOverrideSource } from "./override.ts";
+import { getOverrideSource } from "./override-file.ts";
 
 /**
  * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`, and the override file if it is needed.

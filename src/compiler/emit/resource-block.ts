@@ -1,6 +1,6 @@
 /** @module Converts compiled resources, module calls, values and moves to HCL blocks for output. */
-import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/tree.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
+import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type {
   ModuleCall,
   MovedBlock,

@@ -4,7 +4,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import {
   checkHost,
   invalidHostNameError,
@@ -12,9 +12,9 @@ import {
   missingHostNameError,
   sharedSshSettings,
 } from "../../host/login/index.ts";
-import type { Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { buildAt } from "../lower/build.ts";
-import { isNullLiteral, literalKey } from "./literal.ts";
+import type { Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import { isNullLiteral, literalKey } from "./literal-expressions.ts";
 import { toValidatorInput } from "./validator-input.ts";
 
 /** The expressions that define one host. */

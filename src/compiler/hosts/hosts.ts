@@ -13,10 +13,10 @@ import {
   secretSettings,
   sharedSshSettings,
 } from "../../host/login/index.ts";
-import type { Expression, ForExpression, ObjectExpression } from "../../lang/hcl/tree.ts";
+import type { Expression, ForExpression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
 import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import {
   checkHostNames,
   type HostDefinition,
@@ -25,7 +25,7 @@ import {
   reportForHost,
 } from "./host-definition.ts";
 import { inferElementShape, inferForValueShape, inferShape, type VariablesAndLocals } from "./infer-shape.ts";
-import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
+import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal-expressions.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
 /** The normalised hosts expression of a circuit, and the information about the hosts that is known at compile time. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { inferElementShape, inferShape } from "./infer-shape.ts";
 
 const parse = (text: string): Expression => {

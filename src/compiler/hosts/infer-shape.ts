@@ -2,11 +2,11 @@
  * @module Infers the shapes of host and login values at compile time: whether they are strings or objects, and which
  * attributes the objects may have. This keeps the compiled output short and omits secrets that cannot be set.
  */
-import type { Expression, ForExpression } from "../../lang/hcl/tree.ts";
+import type { Expression, ForExpression } from "../../lang/hcl/syntax-tree.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
 import type { VariableBlock } from "../model.ts";
-import { isKnownString, literalKey } from "./literal.ts";
-import { memoiseLocalAnalysis } from "./local-analysis.ts";
+import { isKnownString, literalKey } from "./literal-expressions.ts";
+import { memoiseLocalAnalysis } from "./local-value-analysis.ts";
 import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
 /** The input variables and local values that static analysis can follow references to. */

@@ -11,10 +11,10 @@ import {
   jumpHostSettingNames,
   jumpPathSettings,
 } from "../../host/login/index.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { literalJumpHosts } from "../declare/bastions.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { isNullLiteral, literalKey } from "./literal.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import { isNullLiteral, literalKey } from "./literal-expressions.ts";
 
 /**
  * The value of an SSH setting at one precedence level: the step or handler, the host, the circuit or the calling

@@ -14,12 +14,12 @@ import {
   jumpPathSettings,
   plainSettings,
 } from "../../host/login/index.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { findJumpHostSettings } from "../declare/bastions.ts";
 import type { SshDeclaration } from "../declare/declaration.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { resolveExpression } from "../lower/resolve.ts";
+import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, createCircuitScope } from "../lower/scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NormalisedHosts } from "./hosts.ts";
 import {
   buildBastionBlocks,
@@ -32,7 +32,7 @@ import {
   type SshSettingCandidate,
   selectRelevantLevels,
 } from "./jump-path.ts";
-import { isNeverNull, isNullLiteral } from "./literal.ts";
+import { isNeverNull, isNullLiteral } from "./literal-expressions.ts";
 
 /** The sources of SSH settings in order of precedence: the step or handler, then the host, then the circuit. */
 export interface SshSettingSources {

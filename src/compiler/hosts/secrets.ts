@@ -18,7 +18,7 @@ import {
   secretInModuleError,
   secretSettings,
 } from "../../host/login/index.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { dependsOnProvider, type LocalValues } from "../check/provider-dependency.ts";
 import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
 import type {
@@ -28,13 +28,13 @@ import type {
   StepDeclaration,
 } from "../declare/declaration.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
-import { buildAt, type SyntaxNodeBuilder } from "../lower/build.ts";
-import { visitExpression } from "../lower/rewrite.ts";
+import { hostsLocalName } from "../generated-names.ts";
+import { visitExpression } from "../lower/rewrite-expression.ts";
 import { type CircuitNameScope, createSecretScope } from "../lower/scope.ts";
-import { hostsLocalName } from "../names.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NormalisedHosts } from "./hosts.ts";
 import { buildJumpHostSecretMaps } from "./jump-path.ts";
-import { isNullLiteral } from "./literal.ts";
+import { isNullLiteral } from "./literal-expressions.ts";
 import {
   circuitHostTarget,
   resolveLoginJumpHosts,

@@ -1,6 +1,6 @@
 /** @module Uses a variable's type constraint to infer whether a host or `ssh` value is a string or an object. */
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { literalKey } from "./literal.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { literalKey } from "./literal-expressions.ts";
 
 /** The possible forms of a value: a string, an object with certain attributes, or either. */
 export interface ValueShape {

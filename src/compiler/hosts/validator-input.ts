@@ -4,9 +4,9 @@
  */
 
 import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "../../host/login/index.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
-import { isNullLiteral, literalKey, literalString } from "./literal.ts";
+import { isNullLiteral, literalKey, literalString } from "./literal-expressions.ts";
 
 /**
  * Converts an expression to a value that the login validators accept. Parts that are not literals are marked as

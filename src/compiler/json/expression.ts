@@ -7,10 +7,10 @@
 import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../diagnostics/source.ts";
 import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
-import type { Expression, ObjectItem, TemplateExpression } from "../../lang/hcl/tree.ts";
-import { isIdentifier } from "../../values/strings.ts";
-import { buildAt } from "../lower/build.ts";
-import type { JsonStringInterpretation } from "./attribute-form.ts";
+import type { Expression, ObjectItem, TemplateExpression } from "../../lang/hcl/syntax-tree.ts";
+import { isIdentifier } from "../../values/lexical-rules.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import type { JsonStringInterpretation } from "./string-interpretation.ts";
 import type { JsonNode, JsonString } from "./tree.ts";
 
 export function expressionFromJson(

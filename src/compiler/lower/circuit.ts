@@ -5,10 +5,10 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { isInvalidExpression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
 import { lowerCall } from "../calls/lower-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
@@ -23,25 +23,25 @@ import {
   type SshDeclaration,
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
+import { hostsLocalName } from "../generated-names.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { checkCircuitLogin } from "../hosts/login.ts";
 import { planSecrets } from "../hosts/secrets.ts";
 import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
-import { hostsLocalName } from "../names.ts";
 import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/skipped-ranges.ts";
-import { buildAt } from "./build.ts";
 import {
   type CircuitDeclarationsByName,
   findDirectDependencies,
   resolveCircuitDependencies,
   resolveStepDependencies,
 } from "./dependencies.ts";
+import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
 import { declareFacts, lowerFacts } from "./facts.ts";
-import { type LoweringContext, lowerHandler, lowerStep } from "./member.ts";
-import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./member-order.ts";
 import { lowerMoves } from "./moves.ts";
 import { createHostScope } from "./scope.ts";
+import { type LoweringContext, lowerHandler, lowerStep } from "./step-or-handler.ts";
+import { buildAt } from "./syntax-builder.ts";
 
 export interface LoweredCircuit {
   readonly circuit: Circuit;

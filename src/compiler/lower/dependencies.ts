@@ -2,14 +2,14 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
-import { resourceName } from "../names.ts";
+import { resourceName } from "../generated-names.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
-import { orderMembers } from "./member-order.ts";
+import { orderMembers } from "./execution-order.ts";
 import { type EarlierStepsAndModules, indexEarlierMembers } from "./scope.ts";
 
 export type CircuitDeclarationsByName = ReadonlyMap<string, CircuitDeclaration>;

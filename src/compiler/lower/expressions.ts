@@ -1,5 +1,5 @@
 /** @module Collects the expressions in a resource or block body. */
-import type { Attribute, Expression, HclBody } from "../../lang/hcl/tree.ts";
+import type { Attribute, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import type { Resource } from "../model.ts";
 
 /** Returns every expression that the engine evaluates for a resource, including its `lifecycle` conditions. */

@@ -1,15 +1,15 @@
 /** @module Implements `host.facts` by adding a facts resource to each circuit that refers to it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
+import { hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
 import { buildLoginBlock, circuitHostTarget } from "../hosts/login.ts";
 import type { Resource } from "../model.ts";
-import { hostsLocalName, resourceName, factsType as type } from "../names.ts";
-import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
 import { collectBodyExpressions } from "./expressions.ts";
-import type { LoweringContext } from "./member.ts";
-import { visitExpression } from "./rewrite.ts";
+import { visitExpression } from "./rewrite-expression.ts";
 import { type CircuitNameScope, createHostScope } from "./scope.ts";
+import type { LoweringContext } from "./step-or-handler.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** The name that the facts resource uses in place of a step name, as in `conn3x_facts.web__facts`. */
 const factsMemberName = "facts";

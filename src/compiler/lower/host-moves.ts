@@ -3,7 +3,7 @@
  * of the circuit.
  */
 import { formatHostKey } from "../../values/address.ts";
-import { literalKeys } from "../hosts/literal.ts";
+import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
 
 type RenamedHost = Required<Pick<MovedBlock, "hosts" | "range">>;

@@ -2,11 +2,11 @@
  * @module Builds expressions for the order of a circuit's hosts. A `run_once` step must run on the first host of the
  * rollout, so that it finishes before any host reaches the later steps.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { callVariable } from "../calls/interface.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { callVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
-import { hostsLocalName } from "../names.ts";
-import type { SyntaxNodeBuilder } from "./build.ts";
+import { hostsLocalName } from "../generated-names.ts";
+import type { SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 const buildHostsReference = ({ name }: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
   build.path("local", hostsLocalName(name));

@@ -3,10 +3,10 @@
  * engine passes the host's value to the provider as if it were configured. A manual change on the host would otherwise
  * be mistaken for a configuration change and trigger handlers.
  */
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { buildAt } from "./build.ts";
+import { buildAt } from "./syntax-builder.ts";
 
 /** Returns the step's `drift` block with the settings from `ignore_changes` added, or unchanged if none apply. */
 export function withIgnoredSettings(

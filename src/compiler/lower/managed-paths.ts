@@ -9,15 +9,15 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { fillPath, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
-import { literalString } from "../hosts/literal.ts";
-import { hostsLocalName } from "../names.ts";
-import { buildAt, type SyntaxNodeBuilder } from "./build.ts";
-import { resolveExpression } from "./resolve.ts";
+import { hostsLocalName } from "../generated-names.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
+import { resolveExpression } from "./resolve-references.ts";
 import { type CircuitNameScope, findMembersBefore, generatedHostVariable } from "./scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
 const keyVariable = "conn3x_key";

@@ -5,7 +5,7 @@ import { kinds } from "../../resources/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { emitHcl } from "../emit/hcl.ts";
 import type { ResourceOrModuleAddress } from "../model.ts";
-import { findEmbeddedOnlyFeatures } from "../source/embedded-only.ts";
+import { findEmbeddedOnlyFeatures } from "../source/embedded-engine-warnings.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 
 const circuit = (moved: string) => `variable "sites" {

@@ -2,8 +2,8 @@
  * @module Lowers `moved` blocks of a circuit to `moved` blocks of its resources and modules.
  */
 import type { CircuitBlockName, CircuitDeclaration, CircuitMove, HostMove } from "../declare/declaration.ts";
+import { resourceName } from "../generated-names.ts";
 import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
-import { resourceName } from "../names.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
 /**

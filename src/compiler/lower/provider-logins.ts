@@ -4,8 +4,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { buildAt } from "./build.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { buildAt } from "./syntax-builder.ts";
 
 /** Merges maps of `circuit_logins` entries into one expression. Returns undefined if the list is empty. */
 export function mergeCircuitLogins(maps: readonly Expression[]): Expression | undefined {

@@ -2,14 +2,14 @@
  * @module Defines the plain OpenTofu expressions that names such as `host` and `each` resolve to in each part of a
  * circuit.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import {
   type CircuitDeclaration,
   listStepsAndCalls,
   type StepDeclaration,
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
-import type { SyntaxNodeBuilder } from "./build.ts";
+import type { SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** The error to report when a name is used in a scope where it is not available. */
 export interface OutOfScopeNameProblem {

@@ -4,11 +4,11 @@
  * A reference to a step with `for_each` has two forms. The embedded engine looks up the instances directly, whereas the
  * HCL for other engines filters the instances of all hosts with a `for` expression.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
-import { resourceName } from "../names.ts";
-import type { SyntaxNodeBuilder } from "./build.ts";
+import { resourceName } from "../generated-names.ts";
 import type { CircuitNameScope } from "./scope.ts";
+import type { SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /**
  * The name of an internal variable that lets the embedded engine look up a step's instances on one host. It is indexed

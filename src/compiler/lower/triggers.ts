@@ -2,12 +2,12 @@
  * @module Builds the `triggers` and `when` arguments of a handler. `triggers` holds the revisions of the notifying
  * steps on the same host (rule C7). `when` skips the handler on hosts where none of those steps applies.
  */
-import type { Expression } from "../../lang/hcl/tree.ts";
-import { buildCallChanges } from "../calls/changes.ts";
-import { combineWithCallerCondition } from "../calls/interface.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
+import { buildCallChanges } from "../calls/notify-triggers.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
-import { buildAt } from "./build.ts";
 import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
+import { buildAt } from "./syntax-builder.ts";
 
 /**
  * Builds one element of a handler's `triggers`, such as

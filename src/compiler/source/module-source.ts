@@ -8,11 +8,11 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { literalString } from "../hosts/literal.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 
 /** Returns the expression of the `source` argument in a `module` block, if it is set. */
 export function findSourceExpression(block: Block): Expression | undefined {

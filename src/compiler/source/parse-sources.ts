@@ -3,9 +3,9 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
-import { parseJsonFile } from "../json/body.ts";
+import { parseJsonFile } from "../json/block-body.ts";
 import type { ParsedFile } from "../model.ts";
-import { isJsonSource } from "./source-set.ts";
+import { isJsonSource } from "./configuration-files.ts";
 
 export interface ParsedSources {
   readonly sources: readonly ParsedFile[];

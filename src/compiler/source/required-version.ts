@@ -2,8 +2,8 @@
  * @module Checks `required_version` against the OpenTofu version whose language the embedded engine implements.
  * Source: https://opentofu.org/docs/language/expressions/version-constraints/, and hashicorp/go-version for the syntax.
  */
-import type { Attribute, Block } from "../../lang/hcl/tree.ts";
-import { isNullLiteral, literalString } from "../hosts/literal.ts";
+import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
 /** The OpenTofu release that the differential tests compare the embedded engine with. */
 const languageVersion = [1, 12, 6];

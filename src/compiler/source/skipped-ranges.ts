@@ -3,8 +3,8 @@
  * cascading errors.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Block, HclBody } from "../../lang/hcl/tree.ts";
-import { isInvalidExpression } from "../../lang/hcl/tree.ts";
+import type { Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
 /**

@@ -2,7 +2,7 @@
  * @module Identifies OpenTofu blocks that only external engines support, and explains why the embedded engine rejects
  * them.
  */
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { findSourceExpression, isLocalSource, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";

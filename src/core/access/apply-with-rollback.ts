@@ -11,7 +11,7 @@ import {
 } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
-import { InstanceFailure } from "../context.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { renewMatchingLogins, type WarningReporter } from "./renew-logins.ts";
 
 /**

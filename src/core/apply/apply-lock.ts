@@ -5,8 +5,8 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import type { PlainObject } from "../../values/plain.ts";
-import type { ProviderContext } from "../context.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
 /**

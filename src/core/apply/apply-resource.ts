@@ -4,12 +4,12 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
-import { getSession, type ProviderContext, toDiagnostic } from "../context.ts";
-import { plainObject, withPlain } from "../objects.ts";
+import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { extractRemovedPrivateData } from "../stored/planned-data.ts";
+import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
 import {
   assignRevision,
   deletedResponse,
@@ -20,10 +20,10 @@ import {
 } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped.ts";
 import { applyStep } from "./apply-step.ts";
-import { waitForEarlierCommands } from "./earlier-commands.ts";
 import { performOperations } from "./perform-operations.ts";
 import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
+import { waitForEarlierCommands } from "./still-running-commands.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {

@@ -2,10 +2,10 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-object.ts";
+import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "../../values/value.ts";
-import { setPath } from "../../values/walk.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 
 /** Returns the response for an apply that failed without changing the host. The prior object stays in the state. */

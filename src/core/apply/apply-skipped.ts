@@ -2,11 +2,11 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
-import type { ProviderContext } from "../context.ts";
-import { plainObject, withPlain } from "../objects.ts";
+import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";

@@ -4,17 +4,17 @@ import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
-import { type PlainObject, plainEntries } from "../../values/plain.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { getSession, type ProviderContext, toDiagnostic } from "../context.ts";
-import { recordAppliedMembers } from "../members/track-members.ts";
-import { plainField, plainObject, withPlain } from "../objects.ts";
+import { recordAppliedMembers } from "../members/track-list-items.ts";
+import { plainField, plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
-import { decodePlanned, encodePlanned } from "../stored/planned-data.ts";
+import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
   encodePrivate,
@@ -22,7 +22,7 @@ import {
   noPrivateData,
   type PrivateData,
 } from "../stored/private-data.ts";
-import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only.ts";
+import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import {
   assignRevision,

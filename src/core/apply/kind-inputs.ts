@@ -1,11 +1,11 @@
 /** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { type PlainObject, toPlain } from "../../values/plain.ts";
+import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { ProviderContext } from "../context.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
-import type { PlannedPrivateData } from "../stored/planned-data.ts";
+import type { PlannedPrivateData } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /**

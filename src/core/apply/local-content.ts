@@ -4,7 +4,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
 import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
-import { InstanceFailure } from "../context.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { hashFile } from "../read/local-files.ts";
 
 /**

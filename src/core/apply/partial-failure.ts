@@ -6,7 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
-import { toDiagnostic } from "../context.ts";
+import { toDiagnostic } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The progress of a step's operations. */

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { CommandOperation, Operation, ScriptOperation } from "../../resources/framework/operation.ts";
-import { InstanceFailure } from "../context.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { performOperations } from "./perform-operations.ts";
 

@@ -18,7 +18,6 @@ import type {
 import { applyWithRollback } from "../access/apply-with-rollback.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { unwrapSettled } from "../concurrency.ts";
-import { InstanceFailure } from "../context.ts";
 import {
   immutableFileAdvice,
   isNotPermitted,
@@ -26,6 +25,7 @@ import {
   operationError,
 } from "../hosts/host-diagnostics.ts";
 import { logOptions } from "../hosts/query-host.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import {
   concurrentGroups,
   groupIntoRequests,

@@ -6,24 +6,28 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
-import type { PlainObject } from "../../values/plain.ts";
-import { getSession, type ProviderContext } from "../context.ts";
-import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from "../members/track-members.ts";
-import { getKeepReason } from "../objects/removes-object.ts";
-import { plainObject } from "../objects.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import {
+  recordRemovedMembers,
+  withDeclaredMembers,
+  withRemovableMembers,
+} from "../members/track-list-items.ts";
+import { plainObject } from "../object-conversion.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { getSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
-import { decodePlanned } from "../stored/planned-data.ts";
+import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
-import { withIntactFlags } from "../stored/write-only.ts";
+import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
-import { waitForEarlierCommands } from "./earlier-commands.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
 import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
+import { waitForEarlierCommands } from "./still-running-commands.ts";
 import { verifyRemoval } from "./verify-object.ts";
 
 /**

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
-import { toDiagnostic } from "../context.ts";
+import { toDiagnostic } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 import { verifyObject } from "./verify-object.ts";
 

@@ -3,13 +3,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
-import { InstanceFailure } from "../context.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-facts.ts";
 
 /**

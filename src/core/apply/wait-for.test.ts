@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { WaitOperation } from "../../resources/framework/operation.ts";
-import { InstanceFailure } from "../context.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { waitFor } from "./wait-for.ts";
 

@@ -3,8 +3,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
-import { InstanceFailure } from "../context.ts";
 import { logOptions, queryHost } from "../hosts/query-host.ts";
+import { InstanceFailure } from "../provider-context.ts";
 
 /**
  * The timeout, in seconds, of one poll while a host may be rebooting. A connection to a host that has gone down hangs

@@ -4,7 +4,7 @@
  */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { canonicalId } from "../objects/object-identity.ts";
 import { type CanonicalNames, createCanonicalNames } from "../read/canonical-names.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { sshBlock } from "../../host/login/index.ts";
 import type { Login } from "../../host/ssh/login/login.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { mapOf, stringType } from "../../values/type.ts";
 import { Unknown } from "../../values/value.ts";

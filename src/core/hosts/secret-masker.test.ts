@@ -8,7 +8,7 @@ import { contracts } from "../../../test/contract/kinds.ts";
 import { providerBlock } from "../../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../../host/ssh/index.ts";
 import { kinds } from "../../resources/index.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";

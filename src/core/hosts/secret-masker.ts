@@ -6,6 +6,7 @@
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
 import { at, isWithinPath, type Path } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import {
@@ -14,7 +15,6 @@ import {
   registerSensitiveSettings,
 } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath, isElements, isEntries } from "../../values/walk.ts";
 
 /** The collection of secrets that one provider has received, which masks them in diagnostics. */
 export interface SecretMasker {

@@ -2,7 +2,7 @@
  * @module Parses import IDs, which identify a host and an object on it. The two forms are
  * `ssh://USER@ADDRESS:PORT/IDENTITY` and `CIRCUIT/HOST:IDENTITY`.
  */
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 export interface ImportTarget {
   /** The settings for the `ssh` block of the imported instance. */

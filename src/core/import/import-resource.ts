@@ -2,19 +2,19 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { getPath, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
-import { getPath, isEntries } from "../../values/walk.ts";
-import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../context.ts";
 import type { ImportedInstance } from "../provider.ts";
+import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { belongsToInstance } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
-import { hashImportedSecrets } from "../stored/write-only.ts";
+import { hashImportedSecrets } from "../stored/write-only-settings.ts";
 import { parseCircuitImportId, parseSshImportId } from "./import-id.ts";
 
 export interface ImportResponse {

@@ -6,12 +6,12 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getJumpPathKey } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
-import type { Decision } from "../../revision/decision.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
-import { InstanceFailure } from "../context.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { getIdentities } from "./object-identity.ts";
 

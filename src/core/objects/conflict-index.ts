@@ -4,15 +4,15 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";
-import { getPath } from "../../values/walk.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import { resolvePlannedLinks } from "./planned-links.ts";
+import { resolvePlannedLinks } from "./planned-symlinks.ts";
 import { findPurgeConflicts, traversesDirectory } from "./purge-conflicts.ts";
 
 /** An index of planned instances that detects conflicts as the instances are added. */

@@ -6,8 +6,8 @@ import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { plainObject } from "../objects.ts";
-import { type ObjectChange, removesObject } from "./removes-object.ts";
+import { plainObject } from "../object-conversion.ts";
+import { type ObjectChange, removesObject } from "./object-removal.ts";
 
 function getDataLossDeclaration(type: string) {
   const kind = kinds.get(type);

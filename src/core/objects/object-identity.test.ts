@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { findObjectConflicts } from "./object-identity.ts";
 import type { PlannedInstance } from "./planned-instance.ts";

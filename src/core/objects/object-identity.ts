@@ -6,15 +6,15 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { getFields, isEquivalentValue } from "../../revision/proposed-object.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";
+import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, type PathStep } from "../../values/path.ts";
-import { fromPlain, toPlain } from "../../values/plain.ts";
+import { fromPlain, toPlain } from "../../values/plain-data.ts";
 import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
-import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { aliasKey } from "../read/canonical-names.ts";
 import {
   describeInstance,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { findConflicts } from "./conflict-index.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";

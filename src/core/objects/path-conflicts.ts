@@ -9,13 +9,13 @@ import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { type Plain, toPlain } from "../../values/plain.ts";
+import { type Plain, toPlain } from "../../values/plain-data.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */

@@ -5,11 +5,11 @@ import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import type { MarkedPath } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 
 /** The information about a planned instance that is needed to detect conflicts with other instances. */
 export interface PlannedInstance {

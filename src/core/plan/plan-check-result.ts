@@ -4,10 +4,10 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
-import type { Decision } from "../../revision/decision.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import type { ProviderContext } from "../context.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The information that a plan check has read from a host. */

@@ -19,22 +19,27 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
-import type { PlanDecisionResult } from "../../revision/decide.ts";
+import type { PlanDecisionResult } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
-import { isWhollyKnown, rebuild } from "../../values/walk.ts";
 import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
-import { getSession, InstanceFailure, type ProviderContext, UnknownLoginFailure } from "../context.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
-import { plainObject, withPlain } from "../objects.ts";
+import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ExistingObjectRequest, ExistingObjectResponse } from "../provider.ts";
+import {
+  getSession,
+  InstanceFailure,
+  type ProviderContext,
+  UnknownLoginFailure,
+} from "../provider-context.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
-import { withWriteOnly } from "../stored/write-only.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,

@@ -4,7 +4,7 @@
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hasEndpointChanged } from "../../host/login/index.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
@@ -12,19 +12,19 @@ import {
   decideDelete,
   type PlanDecisionInput,
   type PlanDecisionResult,
-} from "../../revision/decide.ts";
-import type { Decision } from "../../revision/decision.ts";
+} from "../../revision/decide-instance-action.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/kind-inputs.ts";
-import { type ProviderContext, toDiagnostic } from "../context.ts";
-import { recordPlannedMembers } from "../members/track-members.ts";
-import { getKeepReason } from "../objects/removes-object.ts";
-import { plainObject } from "../objects.ts";
+import { recordPlannedMembers } from "../members/track-list-items.ts";
+import { plainObject } from "../object-conversion.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
+import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
 import { readLocalTree } from "../read/local-tree.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
@@ -33,9 +33,9 @@ import {
   encodePlanned,
   privateDataForCreate,
   privateDataForDelete,
-} from "../stored/planned-data.ts";
+} from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
-import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only.ts";
+import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
 import { checkPlan } from "./plan-check.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 import { checkRemoval } from "./removal-check.ts";

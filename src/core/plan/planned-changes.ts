@@ -2,8 +2,8 @@
  * @module Records the changes that a run plans on each host, so that plan checks can allow for prerequisites that other
  * steps provide.
  */
-import type { PlainObject } from "../../values/plain.ts";
-import { createMemberRegistry, type ListItemRegistry } from "../members/member-registry.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { createMemberRegistry, type ListItemRegistry } from "../members/list-item-registry.ts";
 
 /** The changes that one run plans to make on each host. */
 export interface PlannedChanges {

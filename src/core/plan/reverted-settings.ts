@@ -2,14 +2,14 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
-import { decide, type PlanDecisionInput } from "../../revision/decide.ts";
+import { decide, type PlanDecisionInput } from "../../revision/decide-instance-action.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/object-comparison.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
-import { setPath } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
 import { readLocalTree } from "../read/local-tree.ts";
 import { validateResource } from "../validate/validate.ts";

@@ -5,7 +5,7 @@
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { type ReadResult, withRealNames } from "../../resources/framework/fact-query.ts";
 import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The canonical object names that each host has reported. */
 export interface CanonicalNames {

@@ -22,7 +22,7 @@ import {
 } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
 import { type CanonicalNames, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 

@@ -5,7 +5,7 @@
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
-import { checkConfiguredPath } from "../../platform/files/boundary.ts";
+import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";

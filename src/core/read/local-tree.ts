@@ -5,12 +5,12 @@
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
-import { checkConfiguredPath } from "../../platform/files/boundary.ts";
+import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/framework/local-tree.ts";
 import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
 import type { Value } from "../../values/value.ts";
-import { plainObject } from "../objects.ts";
+import { plainObject } from "../object-conversion.ts";
 import { hashFile } from "./local-files.ts";
 
 const pendingWalks = new Map<string, Promise<LocalTree>>();

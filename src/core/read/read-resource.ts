@@ -6,21 +6,21 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { describeDifferences } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { wasSkipped } from "../../revision/skip.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { getSession, type ProviderContext, toDiagnostic, UnknownLoginFailure } from "../context.ts";
 import { hostWarning } from "../hosts/host-diagnostics.ts";
-import { recordRefresh } from "../members/track-members.ts";
-import { plainObject, withPlain } from "../objects.ts";
+import { recordRefresh } from "../members/track-list-items.ts";
+import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
-import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-data.ts";
+import { getSession, type ProviderContext, toDiagnostic, UnknownLoginFailure } from "../provider-context.ts";
+import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
   isAnotherMachine,
@@ -29,7 +29,7 @@ import {
   type PrivateData,
   rememberApplied,
 } from "../stored/private-data.ts";
-import { withIntactFlags } from "../stored/write-only.ts";
+import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**

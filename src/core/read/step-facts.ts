@@ -1,6 +1,6 @@
 /** @module Helpers that interpret the facts of any step kind. */
 import type { StepKind } from "../../resources/framework/kind.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 
 /** A step kind with any type of facts. */
 export type AnyStepKind = StepKind<unknown, Plain>;

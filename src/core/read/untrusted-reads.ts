@@ -5,11 +5,11 @@
  * A refresh reads objects from the state, which the operator supplies. All other reads use settings from the checkout.
  */
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
-import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
-import { InstanceFailure } from "../context.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader, ReadableKind } from "./fact-reader.ts";
 
 /**

@@ -9,9 +9,9 @@ import { buildStepFailure, buildStepResponse, reportBegin } from "../apply/apply
 import { readBeforeApply, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
-import type { ProviderContext } from "../context.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
-import { type BatchedStep, decideMembers, selectCandidates } from "./batch-members.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { type BatchedStep, decideMembers, selectCandidates } from "./batchable-steps.ts";
 import { applyAsPipeline, type BatchedStepOutcome } from "./pipeline.ts";
 import { applyAsTransaction } from "./transaction.ts";
 

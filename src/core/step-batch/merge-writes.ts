@@ -2,7 +2,7 @@
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
-import type { BatchedStep } from "./batch-members.ts";
+import type { BatchedStep } from "./batchable-steps.ts";
 
 export interface MergedFileWrite {
   /** The steps that share this write, in order. */

@@ -9,7 +9,7 @@ import { resolveLockKey } from "../../resources/framework/step-batch.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
 import { queueOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
-import type { BatchedStep } from "./batch-members.ts";
+import type { BatchedStep } from "./batchable-steps.ts";
 import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
 /** The result of applying one step of a batch, or undefined if the step was not started. */

@@ -13,11 +13,11 @@ import {
   type StepApplyContext,
   verifiedResult,
 } from "../apply/converge.ts";
-import { waitForEarlierCommands } from "../apply/earlier-commands.ts";
 import { performOperations } from "../apply/perform-operations.ts";
+import { waitForEarlierCommands } from "../apply/still-running-commands.ts";
 import { settle } from "../concurrency.ts";
-import { InstanceFailure } from "../context.ts";
-import type { BatchedStep } from "./batch-members.ts";
+import { InstanceFailure } from "../provider-context.ts";
+import type { BatchedStep } from "./batchable-steps.ts";
 import type { BatchedStepOutcome } from "./pipeline.ts";
 
 /**

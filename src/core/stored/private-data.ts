@@ -5,13 +5,13 @@
  * The data that lasts only from a plan to its apply is in `planned-data.ts`.
  */
 import { getFields } from "../../revision/proposed-object.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
 import { memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were

@@ -8,10 +8,10 @@ import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { newJsonObject, readNextJson } from "../../values/json/json-text.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import { memoize } from "../../values/memoize.ts";
+import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { setPath } from "../../values/walk.ts";
 import { decodeStoredObject, upgradeState } from "./upgrade-state.ts";
 
 /** Creates a function that returns the same results as {@link upgradeState}, but caches the parsed `ssh` blocks. */

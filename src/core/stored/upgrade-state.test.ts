@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getPath } from "../../values/walk.ts";
 import { createStateUpgrader } from "./state-upgrader.ts";
 import { upgradeState } from "./upgrade-state.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { kinds } from "../../resources/index.ts";
-import { fromPlain, type Plain } from "../../values/plain.ts";
+import { fromPlain, type Plain } from "../../values/plain-data.ts";
 import {
   type AttributeSchema,
   number,

@@ -4,8 +4,9 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
+import { isElements, isEntries, isWhollyFinite } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
-import { toPlain } from "../../values/plain.ts";
+import { toPlain } from "../../values/plain-data.ts";
 import {
   type AttributeSchema,
   attributeEntries,
@@ -13,7 +14,6 @@ import {
   isConfigurable,
 } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries, isWhollyFinite } from "../../values/walk.ts";
 
 /** Returns the first error in the value of one setting, or undefined if the value is valid. */
 export function findValueError(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {

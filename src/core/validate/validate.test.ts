@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { sshBlock } from "../../host/login/index.ts";
-import { fromPlain } from "../../values/plain.ts";
+import { isEntries } from "../../values/nested-values.ts";
+import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { stringType } from "../../values/type.ts";
 import { nullValue, objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";
-import { isEntries } from "../../values/walk.ts";
 import { validateBlock } from "./validate.ts";
 
 const login = (settings: Readonly<Record<string, Value>>): Value => {

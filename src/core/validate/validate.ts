@@ -8,8 +8,9 @@ import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
-import { toPlain } from "../../values/plain.ts";
+import { toPlain } from "../../values/plain-data.ts";
 import {
   type AttributeSchema,
   attributeEntries,
@@ -18,8 +19,7 @@ import {
   showValues,
 } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
-import { plainObject } from "../objects.ts";
+import { plainObject } from "../object-conversion.ts";
 import { findValueError } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");

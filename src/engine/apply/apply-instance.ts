@@ -7,14 +7,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
+import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { pack } from "../../values/packed-value.ts";
 import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
-import { expandResource, getInstanceBindings } from "../evaluate/resources/expansion.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import { expandResource, getInstanceBindings } from "../evaluate/resources/instance-expansion.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import {

@@ -7,15 +7,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
-import { ResourceValueStore } from "../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { DiagnosticCollector } from "../evaluate/problems.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks.ts";
 import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
@@ -23,7 +23,7 @@ import { evaluateOutputConditions } from "../plan/checks/output-conditions.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
-import { readData } from "../plan/read-data.ts";
+import { readData } from "../plan/read-data-source.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
 import { setUnappliedValue } from "../plan/unapplied-instances.ts";
@@ -47,16 +47,16 @@ import {
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
 import { type ApplyTask, listEarlyDeletions } from "./apply-task.ts";
 import { applyStepBatch } from "./batching/apply-step-batch.ts";
-import { createServiceWatches } from "./batching/service-watches.ts";
+import { createServiceWatches } from "./batching/service-monitors.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
-import { withLateReads } from "./late-reads.ts";
+import { getCircuitFleet } from "./instance-partitions.ts";
 import { ApplyOutcomeCollector } from "./outcome-counter.ts";
-import { getCircuitFleet } from "./partitions.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
-import { runGroups } from "./schedule.ts";
+import { withLateReads } from "./retry-failed-reads.ts";
 import { buildTaskGroups } from "./task-groups.ts";
+import { runGroups } from "./task-scheduler.ts";
 
 /** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
 export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {

@@ -1,9 +1,9 @@
 /** @module The tasks of an apply, and the input from which they are ordered. */
 import type { StepBatchCalls } from "../../core/index.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { PlannedDataSourceRead, PlannedInstance } from "../plan/planned-instance.ts";
-import type { TaskGroup } from "./schedule.ts";
+import type { TaskGroup } from "./task-scheduler.ts";
 
 /**
  * One task of an apply. It deletes an object (`destroy`), creates or updates one (`apply`), reads a data source (`read`),

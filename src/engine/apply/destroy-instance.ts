@@ -4,9 +4,9 @@
 import type { ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isNull, nullValue } from "../../values/value.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
-import { goneHostAdvice, isOnGoneHost } from "../plan/stored/deletes.ts";
+import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {
   type ApplyContext,
   emitApplyStart,

@@ -2,19 +2,19 @@
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { PropertyChange } from "../../revision/decision.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { MarkedPath } from "../../values/marks.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { unpack } from "../../values/packed-value.ts";
 import { formatPath } from "../../values/path.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { displayName } from "../../values/step-name.ts";
 import { nullValue, type Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 

@@ -4,10 +4,10 @@
  */
 import { formatModulePath, parseAddress, resourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getPath } from "../../values/walk.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 

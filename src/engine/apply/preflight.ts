@@ -7,12 +7,12 @@ import { hostChangedError, type Provider, type ReadResponse } from "../../core/i
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import { unpack } from "../../values/packed-value.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 

@@ -1,10 +1,10 @@
 /** @module Evaluates a step's `retries` and `ignore_errors` settings into a retry policy. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { BigFloat } from "../../values/big-float.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
 import { invalidDurationError, parseDurationValue } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";

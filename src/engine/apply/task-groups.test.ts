@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
-import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGraphInput } from "./apply-task.ts";
-import { runGroups } from "./schedule.ts";
 import { buildTaskGroups } from "./task-groups.ts";
+import { runGroups } from "./task-scheduler.ts";
 
 /** Creates rollout settings with the given order and `size` hosts per batch. */
 const fleet = (

@@ -5,7 +5,7 @@
 
 import { groupBy } from "../../values/group-by.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
-import type { LoadedResource } from "../evaluate/load.ts";
+import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
@@ -15,7 +15,7 @@ import {
   type TaskGraphInput,
 } from "./apply-task.ts";
 import { createStepBatchTasks, findStepBatches } from "./batching/find-step-batches.ts";
-import { buildDeposedGroups } from "./deposed-groups.ts";
+import { buildDeposedGroups } from "./deposed-object-tasks.ts";
 import {
   allAppliedBarrierName,
   appliedBarrierName,
@@ -24,7 +24,7 @@ import {
   getPartition,
   type InstancePartition,
   listPartitions,
-} from "./partitions.ts";
+} from "./instance-partitions.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);

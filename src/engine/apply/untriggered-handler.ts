@@ -4,7 +4,7 @@
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import type { FinalPlan } from "./final-plan.ts";

@@ -7,11 +7,11 @@ import { isHostsLocalName } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { isEntries } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
 import { objectValue, type Value } from "../../values/value.ts";
-import { isEntries } from "../../values/walk.ts";
 
 /** The maximum number of host names in a message. Additional hosts appear only as a count. */
 const maxListedHosts = 20;

@@ -1,7 +1,7 @@
 /** @module Finds the configuration blocks that the embedded engine does not support. */
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { isSupportedBackend } from "../state/backend/backends.ts";
 

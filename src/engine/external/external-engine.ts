@@ -26,11 +26,11 @@ import type {
 } from "../engine.ts";
 import { skipUnreachableHosts } from "../hosts.ts";
 import { defaultParallelism } from "../run-options.ts";
-import type { RunFilterOptions } from "../select/names.ts";
+import type { RunFilterOptions } from "../select/selection-options.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
-import type { EngineSessionOptions } from "./program/session.ts";
+import type { EngineSessionOptions } from "./program/engine-session.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**

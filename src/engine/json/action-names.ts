@@ -4,7 +4,7 @@
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 import { describeDataLoss } from "../../core/index.ts";
-import type { InstancePlanAction, Reason } from "../../revision/decision.ts";
+import type { InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 

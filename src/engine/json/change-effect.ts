@@ -2,11 +2,11 @@
 
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /**

@@ -13,12 +13,12 @@ import {
 import { providerSchema } from "../../core/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createScope } from "../../lang/eval/scope.ts";
-import type { Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
-import { DiagnosticCollector } from "../evaluate/problems.ts";
-import { readConstraint } from "../evaluate/variables/constraint.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { readConstraint } from "../evaluate/variables/type-constraint.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { bodyJson, expressionJson } from "./expression-json.ts";
 

@@ -5,10 +5,10 @@
 
 import { BigFloat } from "../../values/big-float.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries } from "../../values/walk.ts";
 import { escapeLikeGo, jsonString } from "../state/json-layout.ts";
 
 /** Formats a value as single-line JSON. Unknown values are omitted from objects and become null in lists. */

@@ -6,11 +6,11 @@
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { type ExpressionReference, findReferences } from "../../lang/eval/references.ts";
 import { createScope } from "../../lang/eval/scope.ts";
-import type { Expression, HclBody } from "../../lang/hcl/tree.ts";
+import type { Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { withKey } from "../../values/address.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 
 /** Formats an expression as JSON. A function call is never treated as a constant. */

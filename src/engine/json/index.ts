@@ -4,12 +4,16 @@
  */
 export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";
-export { type ConfigurationDeclarations, collectDeclarations, getProviderLogin } from "./declarations.ts";
 export { exactJson, objectJson, plainJson } from "./exact-json.ts";
 export { sortInstances } from "./modules-json.ts";
 export { changeJson, planJson } from "./plan-json.ts";
 export { outputChangesJson } from "./plan-outputs-json.ts";
 export { readSnapshot, type SnapshotFile } from "./read-snapshot.ts";
-export { runData } from "./run-data.ts";
+export {
+  type ConfigurationDeclarations,
+  collectDeclarations,
+  getProviderLogin,
+} from "./resource-declarations.ts";
+export { runData } from "./run-metadata-json.ts";
 export type { Json, JsonObject, ResourceChange, Snapshot, WrittenSetting } from "./snapshot.ts";
 export { compactJson, outputsJson, stateJson } from "./state-json.ts";

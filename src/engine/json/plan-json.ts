@@ -7,23 +7,23 @@
 
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import type { Decision, PropertyChange } from "../../revision/decision.ts";
+import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at, type Path } from "../../values/path.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import { stateToolVersion } from "../state/state.ts";
 import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { classifyEffect } from "./change-effect.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
-import { type ConfigurationDeclarations, collectDeclarations } from "./declarations.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { instanceFields, modulesJson, sortInstances, urnJson } from "./modules-json.ts";
 import { outputChangesJson, plannedOutputsJson, priorOutputsJson } from "./plan-outputs-json.ts";
 import { findRelevantAttributes } from "./relevant-attributes.ts";
-import { runData } from "./run-data.ts";
+import { type ConfigurationDeclarations, collectDeclarations } from "./resource-declarations.ts";
+import { runData } from "./run-metadata-json.ts";
 import { stateValuesJson, storedInstanceJson } from "./state-json.ts";
 import { sensitiveMask, unknownMask } from "./value-mask.ts";
 

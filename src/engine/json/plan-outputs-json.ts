@@ -3,10 +3,10 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
-import { valuesEqual } from "../../values/equal.ts";
 import { typeToJson } from "../../values/json/json.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { OutputChange } from "../plan.ts";
 import { exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { unknownMask } from "./value-mask.ts";

@@ -15,6 +15,7 @@ import {
   textAt,
 } from "../../values/json/json-tree.ts";
 import { withMark } from "../../values/marks.ts";
+import { stepType } from "../../values/nested-values.ts";
 import { dynamicType, mapOf, type Type } from "../../values/type.ts";
 import {
   boolValue,
@@ -29,7 +30,6 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { stepType } from "../../values/walk.ts";
 
 export interface PlanValueTrees {
   readonly known: Json | undefined;

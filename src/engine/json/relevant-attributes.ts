@@ -5,7 +5,7 @@
  */
 import { type Configuration, collectResourceExpressions, type ModuleCall } from "../../compiler/index.ts";
 import { type ExpressionReference, findReferences } from "../../lang/eval/references.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import {
   formatAddress,
   inModule,

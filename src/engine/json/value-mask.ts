@@ -4,9 +4,10 @@
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation, and the output of `tofu show -json`
  * 1.12.
  */
+
+import { isElements, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { Json } from "./snapshot.ts";
 
 /**

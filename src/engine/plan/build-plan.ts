@@ -8,9 +8,9 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
-import { ResourceValueStore } from "../evaluate/names/phase-values.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
@@ -30,11 +30,11 @@ import { planResources } from "./plan-resources.ts";
 import { assemblePlan, type PlanningResult } from "./planning-result.ts";
 import type { PlanningOptions, PlanningState } from "./planning-state.ts";
 import { withConfiguredDrift } from "./stored/configured-drift.ts";
-import { checkMissingHosts, planDeletes } from "./stored/deletes.ts";
 import { importNotConfiguredError } from "./stored/imports.ts";
+import { checkMissingHosts, planDeletes } from "./stored/plan-deletions.ts";
 import { type RefreshedInstances, type RefreshOptions, refresh, refreshDeposed } from "./stored/refresh.ts";
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
-import { checkStillConfigured } from "./stored/still-configured.ts";
+import { checkStillConfigured } from "./stored/validate-moved-and-removed.ts";
 import { checkMissedNotifications, type PendingRemoval, UnappliedInstances } from "./unapplied-instances.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** @module Chooses the action for an instance from the provider's plan and the engine's own reasons for replacement. */
 import type { PlanResponse } from "../../core/index.ts";
-import type { Decision, Reason } from "../../revision/decision.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import type { Decision, Reason } from "../../revision/plan-decision.ts";
 import { at } from "../../values/path.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /**

@@ -3,13 +3,13 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
 import { subjectFromAddress } from "../step-address.ts";
-import { instanceLocation } from "./instance-reporter.ts";
+import { instanceLocation } from "./instance-diagnostics.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /**

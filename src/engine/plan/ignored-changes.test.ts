@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { at, type Path } from "../../values/path.ts";
-import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { type BlockSchema, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
 import { applyIgnoreChanges } from "./ignored-changes.ts";
 

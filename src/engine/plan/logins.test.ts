@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { providerSchema } from "../../core/create-provider.ts";
-import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { loadForEvaluation } from "../evaluate/load.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { loadForEvaluation } from "../evaluate/load-configuration.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
-import { DiagnosticCollector } from "../evaluate/problems.ts";
-import { getInstanceSubject } from "../evaluate/resources/subject.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { createLoginLookup } from "./logins.ts";
 

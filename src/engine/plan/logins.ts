@@ -6,11 +6,11 @@
 import { getEndpoint, type SshEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
+import { getPath, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
-import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
-import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import {
   expandResource,
@@ -18,9 +18,13 @@ import {
   hasKey,
   type InstanceExpansion,
   listInstanceKeys,
-} from "../evaluate/resources/expansion.ts";
+} from "../evaluate/resources/instance-expansion.ts";
+import {
+  circuitNames,
+  getInstanceSubject,
+  type InstanceIdentity,
+} from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { circuitNames, getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
 export interface LoginLookup {

@@ -1,14 +1,14 @@
 /** @module Evaluates the root module's outputs and compares them with their stored values. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import { containsMark, withMark } from "../../values/marks.ts";
+import { isWhollyFinite, isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { isWhollyFinite, isWhollyKnown } from "../../values/walk.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
-import { ephemeralOutputError } from "../evaluate/variables/ephemeral.ts";
+import { ephemeralOutputError } from "../evaluate/variables/ephemeral-values.ts";
 import type { OutputChange } from "../plan.ts";
 import type { MutableState } from "../state/state.ts";
 import { outputValue } from "../state/stored-object.ts";

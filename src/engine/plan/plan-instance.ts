@@ -11,19 +11,19 @@ import {
   type Provider,
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Decision, DependencyChange, Reason } from "../../revision/decision.ts";
+import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
 import { pack } from "../../values/packed-value.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
-import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
-import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -32,10 +32,10 @@ import {
 } from "./checks/instance-conditions.ts";
 import { chooseAction, forcedReplacement } from "./choose-action.ts";
 import { applyIgnoreChanges } from "./ignored-changes.ts";
-import { createInstanceReporter, instanceLocation } from "./instance-reporter.ts";
+import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
-import { hostAddressChangedWarning } from "./stored/moved-host.ts";
+import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-delete.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 

@@ -2,21 +2,25 @@
  * @module Plans the instances of all resources, in dependency order.
  */
 
-import type { Reason } from "../../revision/decision.ts";
+import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getPath } from "../../values/walk.ts";
-import type { LoadedResource } from "../evaluate/load.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
-import { expandResource, getInstanceBindings, listInstanceKeys } from "../evaluate/resources/expansion.ts";
-import { getInstanceSubject } from "../evaluate/resources/subject.ts";
-import { planData } from "./plan-data.ts";
+import {
+  expandResource,
+  getInstanceBindings,
+  listInstanceKeys,
+} from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { changingDependencies } from "./change-reasons.ts";
+import { planData } from "./plan-data-sources.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { toPlanPart } from "./planning-result.ts";
 import type { PlanningState } from "./planning-state.ts";
-import { changingDependencies } from "./reasons.ts";
 import { evaluateReplaceTriggers } from "./triggered-replacement.ts";
 import { setUnappliedValue } from "./unapplied-instances.ts";
 

@@ -1,18 +1,18 @@
 /** @module Defines the plan for one instance and converts it to the change that is shown to the user. */
 
 import type { RealNames } from "../../core/index.ts";
-import type { Decision } from "../../revision/decision.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { type MarkedPath, markPaths, withMarks } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
 import type { PackedValue } from "../../values/packed-value.ts";
 import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
-import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load.ts";
+import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
-import type { InstanceIdentity } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moves.ts";

@@ -8,11 +8,12 @@ import {
 } from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import { nullValue } from "../../values/value.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { type HostSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
-import type { DiagnosticCollector } from "../evaluate/problems.ts";
-import type { InstanceExpansion } from "../evaluate/resources/expansion.ts";
-import { storableVariables } from "../evaluate/variables/ephemeral.ts";
+import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
+import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
+import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
 import { retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
 import { findSharedObjects } from "./objects/shared-objects.ts";
 import { findUnselectedObjects } from "./objects/unselected-objects.ts";
@@ -24,7 +25,6 @@ import {
   toPlannedChange,
 } from "./planned-instance.ts";
 import type { PlanningState } from "./planning-state.ts";
-import { findReferencedInstances, indexByResource, withReasons } from "./reasons.ts";
 import type { MovedInstancesByAddress } from "./stored/moves.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 

@@ -2,10 +2,10 @@
 
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
-import type { ResourceValueStore } from "../evaluate/names/phase-values.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import type { InstanceExpansion } from "../evaluate/resources/expansion.ts";
+import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan, StreamedResourceChanges } from "../plan.ts";
 import type { InstanceSelection } from "../select/selection.ts";

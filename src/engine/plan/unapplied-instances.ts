@@ -1,12 +1,12 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
-import { getPath, isElements, isEntries } from "../../values/walk.ts";
-import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load.ts";
-import type { ResourceValueStore } from "../evaluate/names/phase-values.ts";
+import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
+import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";

@@ -15,10 +15,10 @@ import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-e
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { Plan } from "../plan.ts";
-import type { RunFilterOptions } from "../select/names.ts";
+import type { RunFilterOptions } from "../select/selection-options.ts";
 import type { StateIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
-import { type RecordedResponse, stalePlanError } from "./recording.ts";
+import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
 
 const formatVersion = 4;
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { Decision } from "../../revision/decision.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { withMark } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { isMarked, isUnknown, nullValue, numberValue, objectValue, stringValue } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 import { deserializeDecision, serializeDecision } from "./serialize-decision.ts";
 
 const existing = objectValue({

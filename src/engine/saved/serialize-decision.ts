@@ -1,10 +1,10 @@
 /** @module Serializes decisions for saved plans. Values are encoded as base64 MessagePack that includes their types. */
-import type { Decision, PropertyChange } from "../../revision/decision.ts";
+import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../values/msgpack/msgpack.ts";
+import { setPath } from "../../values/nested-values.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue, type Value } from "../../values/value.ts";
-import { setPath } from "../../values/walk.ts";
 
 export const serializeValue = (value: Value): string =>
   Buffer.from(encodeMsgpack(value, dynamicType)).toString("base64");

@@ -12,7 +12,7 @@ import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { string } from "../../values/schema/schema.ts";
 import type { Event } from "../event.ts";
 import { startRun } from "../run.ts";

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../compiler/model.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import type { Expression } from "../../lang/hcl/tree.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { RunOptions } from "../run-options.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import { validateLimit } from "./names.ts";
+import { validateLimit } from "./selection-options.ts";
 
 const notify = "notify = [handler.reload]";
 const dependsOnReload = "depends_on = [handler.reload]";

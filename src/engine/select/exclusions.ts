@@ -4,10 +4,10 @@
  */
 import { matchesHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
-import { isFacts, type SelectableResource } from "./candidates.ts";
-import { byAddress, byStep, byTag, matchesAllInstances, type SelectionFilter } from "./criteria.ts";
-import type { RunFilterOptions } from "./names.ts";
 import { ReachableResources, type RelatedResourcesLookup, type ResourceRelations } from "./reachability.ts";
+import { isFacts, type SelectableResource } from "./selectable-resources.ts";
+import { byAddress, byStep, byTag, matchesAllInstances, type SelectionFilter } from "./selection-filters.ts";
+import type { RunFilterOptions } from "./selection-options.ts";
 
 /** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
 export interface SelectionContext {

@@ -1,7 +1,7 @@
 /** Tests the selection of steps in circuit modules. */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import type { RunFilterOptions } from "./names.ts";
+import type { RunFilterOptions } from "./selection-options.ts";
 
 const call = (name: string, more: string, from = "."): string =>
   `module "${name}" {\nsource = "${from}/${name}"\nv = var.v\n${more}\n}\n`;

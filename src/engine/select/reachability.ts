@@ -1,6 +1,6 @@
 /** @module Defines the relations between resources, and computes the resources that are reachable through them. */
 import { createDependencyResolver } from "../state/stored-dependencies.ts";
-import type { SelectableResource, StoredResources } from "./candidates.ts";
+import type { SelectableResource, StoredResources } from "./selectable-resources.ts";
 
 export type AllOrNamedHosts = "all" | readonly string[];
 

@@ -6,19 +6,19 @@
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import type { Attribute } from "../../lang/hcl/tree.ts";
+import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
 import { instanceAddress } from "../../values/address.ts";
+import { isEntries } from "../../values/nested-values.ts";
 import { stringValue } from "../../values/value.ts";
-import { isEntries } from "../../values/walk.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import { createScopeFactory, type ScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
+import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import { circuitNames, getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { circuitNames, getInstanceSubject } from "../evaluate/resources/subject.ts";
 import type { Plan } from "../plan.ts";
-import { mayLeaveGaps, type RunFilterOptions } from "./names.ts";
+import { mayLeaveGaps, type RunFilterOptions } from "./selection-options.ts";
 
 /**
  * Returns warnings for the `run_once` steps that will not run, in circuits with planned changes. This works for any

@@ -5,18 +5,28 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory, type Inventory } from "../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
+import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/subject.ts";
 import { narrowPlan, type Plan, type SelectionCoverage } from "../plan.ts";
-import { createCandidate, isFacts, type SelectableResource, type StoredResources } from "./candidates.ts";
-import { allOf, byAddress, byCircuit, byStep, byTag, type SelectionFilter } from "./criteria.ts";
 import { computeExclusions, type SelectionContext } from "./exclusions.ts";
-import { isSelective, normalizeSelection, type RunFilterOptions, selectsIndividualSteps } from "./names.ts";
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
-import { checkSelectionNames, type SelectableInstance } from "./unknown-names.ts";
+import {
+  createCandidate,
+  isFacts,
+  type SelectableResource,
+  type StoredResources,
+} from "./selectable-resources.ts";
+import { allOf, byAddress, byCircuit, byStep, byTag, type SelectionFilter } from "./selection-filters.ts";
+import {
+  isSelective,
+  normalizeSelection,
+  type RunFilterOptions,
+  selectsIndividualSteps,
+} from "./selection-options.ts";
+import { checkSelectionNames, type SelectableInstance } from "./unmatched-filters.ts";
 
 export interface InstanceSelection {
   /** Whether the selection can exclude any instance. */

@@ -3,7 +3,7 @@
  * module, and `site["blog"]` matches a single key.
  */
 import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";
-import { splitOutsideQuotes } from "./names.ts";
+import { splitOutsideQuotes } from "./selection-options.ts";
 
 /** The path of a step or handler: its circuit, the enclosing modules from outermost to innermost, and its own name. */
 export type StepPath = readonly {

@@ -1,7 +1,7 @@
 /** @module Parses a state file in OpenTofu's format version 4. Invalid files are rejected and never repaired. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
@@ -19,7 +19,7 @@ import {
   type ParsedJsonCache,
   readInternedJson,
   StateError,
-} from "./expect-json.ts";
+} from "./json-type-checks.ts";
 import {
   emptyStateFile,
   type StateFile,

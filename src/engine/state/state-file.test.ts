@@ -8,8 +8,8 @@ import { numberValue, unknownValue } from "../../values/value.ts";
 import { encodeText } from "./encode-text.ts";
 import { escapeLikeGo, indentJson } from "./json-layout.ts";
 import { readState } from "./read-state.ts";
+import { serializeValue } from "./serialize-value.ts";
 import { MutableState, type StateFile, type StateInstance, storedProvider } from "./state.ts";
-import { serializeValue } from "./value-text.ts";
 import { compareKeys, formatState, serializeState } from "./write-state.ts";
 
 /** Reads a state that OpenTofu or Terraform wrote for `capture.tf`. */

@@ -5,12 +5,12 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
 import { type MarkedPath, withMark } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { serializeSensitivePaths } from "./sensitive-paths.ts";
+import { serializeType, serializeValue } from "./serialize-value.ts";
 import type { StateInstance, StateOutput } from "./state.ts";
-import { serializeType, serializeValue } from "./value-text.ts";
 
 export interface ObjectToStore {
   readonly key: InstanceKey;

@@ -5,15 +5,15 @@
  */
 
 import { declareCheck } from "../../compiler/declare/check.ts";
+import { declareOutput } from "../../compiler/declare/locals-and-outputs.ts";
 import { declareModule } from "../../compiler/declare/module.ts";
 import { declareImport, declareMoved, declareRemoved } from "../../compiler/declare/moves.ts";
-import { declareOutput } from "../../compiler/declare/values.ts";
 import type { Configuration, Resource, VariableBlock } from "../../compiler/model.ts";
 import { readModuleSource } from "../../compiler/source/module-source.ts";
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 
 /**
  * Parses HCL into a configuration for tests.

@@ -12,9 +12,9 @@ import type {
   Provider,
 } from "../../core/provider.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ChangeReasonKind, Decision } from "../../revision/decision.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import type { ChangeReasonKind, Decision } from "../../revision/plan-decision.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import {
   type BlockSchema,
@@ -33,7 +33,7 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { isWhollyKnown } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 
 const ssh: BlockSchema = {
   description: "Login.",

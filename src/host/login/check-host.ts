@@ -1,6 +1,6 @@
 /** @module Validates the address and settings of a host in a circuit. */
 import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName } from "../../diagnostics/suggestions.ts";
 import {
   emptyAddressError,
@@ -14,7 +14,7 @@ import {
 } from "./host-problems.ts";
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
 import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
-import { checkSshSetting, hostSettings } from "./settings.ts";
+import { checkSshSetting, hostSettings } from "./setting-names.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
 export type HostProblemReporter = (problem: Diagnostic, setting?: string) => void;

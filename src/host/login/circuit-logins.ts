@@ -7,10 +7,10 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isEntries } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
-import { isEntries } from "../../values/walk.ts";
-import { getMemberName, listFallbackNames, parseEntryName } from "./entry-name.ts";
+import { getMemberName, listFallbackNames, parseEntryName } from "./circuit-login-key.ts";
 import type { LoginProblem } from "./login-settings.ts";
 
 /**

@@ -7,10 +7,10 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 import type { Session } from "../ssh/index.ts";
 
 /** The address and port of a host, such as `10.0.1.5:22`. */

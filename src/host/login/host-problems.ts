@@ -3,7 +3,7 @@
  * values.
  */
 import { type Diagnostic, type DiagnosticLocation, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 
 /** The pattern for valid host names, in a syntax that both JavaScript and RE2 accept. */
 export const hostNamePattern = "^[A-Za-z0-9._-]+$";

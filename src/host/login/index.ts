@@ -13,7 +13,7 @@ export {
   plainSettings,
   secretSettings,
   sharedSshSettings,
-} from "./settings.ts";
+} from "./setting-names.ts";
 
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";
@@ -47,7 +47,7 @@ export { getJumpPathKey } from "./jump-path-key.ts";
 
 // Login secrets, which are passed in circuit_logins.
 export { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
-export { entryMember, entryNameSegments, formatEntryName } from "./entry-name.ts";
+export { entryMember, entryNameSegments, formatEntryName } from "./circuit-login-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
 
 // The effective settings of a login and the host that it connects to.

@@ -2,10 +2,11 @@
  * @module Serializes a login's jump path for comparison. Private networks reuse addresses, so the same address behind
  * two different bastions belongs to two different hosts.
  */
+
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { isPlainObject, toPlain } from "../../values/plain.ts";
+import { isPlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../values/walk.ts";
 
 /** A cache of jump path keys. It is effective because all instances on a host share the same `ssh` value. */
 const keyCache = new WeakMap<Value, string>();

@@ -8,12 +8,12 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
 import { sshBlock } from "./schema.ts";
-import { unknownSettingError } from "./settings.ts";
+import { unknownSettingError } from "./setting-names.ts";
 
 /** The mutually exclusive settings that specify how to reach a host. */
 export const jumpPathSettings = ["proxy_jump", "proxy_command", "bastion"] as const;

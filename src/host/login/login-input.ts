@@ -4,9 +4,9 @@
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { unmark } from "../../values/marks.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { isElements, isEntries } from "../../values/walk.ts";
 
 /** A host or login setting to validate, derived from source text or from an evaluated value. */
 export interface UnvalidatedLoginValue {

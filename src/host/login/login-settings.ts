@@ -1,6 +1,6 @@
 /** @module Merges `ssh` blocks into the settings of a login. */
 
-import { isPlainObject, type Plain, toPlain } from "../../values/plain.ts";
+import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { Unknown, type Value } from "../../values/value.ts";
 import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";

@@ -4,7 +4,7 @@
 import cloneFileLibrary from "./clone-file.sh";
 import preserveLibrary from "./preserve-attributes.sh";
 import printXattrsLibrary from "./print-xattrs.sh";
-import type { PutFileRequest } from "./put-request.ts";
+import type { PutFileRequest } from "./put-file-request.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 
 /**

@@ -9,7 +9,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { lines, raw, type Script, script } from "./script.ts";
-import { registerFragment } from "./shared-fragments.ts";
+import { registerFragment } from "./shared-script-fragments.ts";
 import sweepLibrary from "./temporary-files.sh";
 import { walkFunctions } from "./walk/safe-walk.ts";
 

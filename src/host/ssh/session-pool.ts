@@ -3,13 +3,13 @@
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
+import { withRefusalAdvice } from "./auth-failure-advice.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
-import { createServerState, type SharedSshdState } from "./login/renewable-link.ts";
-import { withRefusalAdvice } from "./refusal-advice.ts";
+import { createServerState, type SharedSshdState } from "./login/renewable-connection.ts";
 import type { SessionPool } from "./session.ts";
-import { createRunId } from "./shell/operation-mark.ts";
+import { createRunId } from "./shell/command-marker.ts";
 import { type HostEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
 import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";

@@ -1,7 +1,7 @@
 /** @module Defines the interface through which all other layers access hosts, independently of the transport. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import type { PutFileRequest } from "../shell/put-request.ts";
+import type { PutFileRequest } from "../shell/put-file-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { Login } from "./login/login.ts";

@@ -7,7 +7,7 @@ import { boolType, type Type, typeEquals } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
 import { isUnknown, Unknown, type Value, type ValuePayload } from "../../values/value.ts";
-import type { ConditionalExpressionNode } from "../hcl/tree.ts";
+import type { ConditionalExpressionNode } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";
 

@@ -1,9 +1,10 @@
 /** @module Implements the `==` operator, whose result is true, false or unknown. */
-import { valuesEqual } from "../../values/equal.ts";
+
 import { marksDeep } from "../../values/marks.ts";
+import { isElements, isEntries, isWhollyKnown } from "../../values/nested-values.ts";
 import { hasDynamic, type Type, typeEquals } from "../../values/type.ts";
 import { Unknown, type Value, type ValueMark } from "../../values/value.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 
 /** The result of comparing two values. */
 export interface EqualityResult {

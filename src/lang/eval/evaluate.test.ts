@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { showValue } from "../../values/format-value.ts";
 import { withMark } from "../../values/marks.ts";
-import { showValue } from "../../values/show.ts";
 import { dynamicType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
 import { typeText } from "../../values/type-text.ts";
 import {
@@ -14,7 +14,7 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { evaluate } from "./evaluate.ts";
-import { createFunctionTable } from "./functions/table.ts";
+import { createFunctionTable } from "./functions/function-table.ts";
 import { createScope, type Scope } from "./scope.ts";
 import { parseTestExpression } from "./testing.ts";
 

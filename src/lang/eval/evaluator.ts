@@ -9,7 +9,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue, type Value, type ValueMark } from "../../values/value.ts";
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../hcl/syntax-tree.ts";
 import type { EvaluationResult } from "./function-definition.ts";
 import type { Scope } from "./scope.ts";
 

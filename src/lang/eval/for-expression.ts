@@ -2,6 +2,7 @@
 
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { boolType, stringType } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
@@ -14,8 +15,7 @@ import {
   type Value,
   type ValueMark,
 } from "../../values/value.ts";
-import { isElements, isEntries } from "../../values/walk.ts";
-import type { Expression, ForExpression } from "../hcl/tree.ts";
+import type { Expression, ForExpression } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, maximumItems, reportFailure, withMarksOf } from "./evaluator.ts";
 import { createInnerScope } from "./scope.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { measureCpuSeconds } from "../../../test/support/timing.ts";
 import { evaluate } from "./evaluate.ts";
-import { createFunctionTable } from "./functions/table.ts";
+import { createFunctionTable } from "./functions/function-table.ts";
 import { createScope } from "./scope.ts";
 import { parseTestExpression } from "./testing.ts";
 

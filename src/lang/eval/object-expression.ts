@@ -4,7 +4,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
 import { isUnknown, objectValue, stringValue, type Value, type ValueMark } from "../../values/value.ts";
-import type { Expression, ObjectExpression } from "../hcl/tree.ts";
+import type { Expression, ObjectExpression } from "../hcl/syntax-tree.ts";
 import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 
 /**

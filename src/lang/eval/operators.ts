@@ -5,7 +5,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { boolType, numberType, type Type } from "../../values/type.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
-import type { BinaryExpression, BinaryOperator, Expression, UnaryExpression } from "../hcl/tree.ts";
+import type { BinaryExpression, BinaryOperator, Expression, UnaryExpression } from "../hcl/syntax-tree.ts";
 import { equalValues } from "./equality.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import type { EvaluationResult } from "./function-definition.ts";

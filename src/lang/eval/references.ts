@@ -2,7 +2,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { PathStep } from "../../values/path.ts";
 import { type BoundNames, forEachSubexpression, noBoundNames } from "../hcl/subexpressions.ts";
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../hcl/syntax-tree.ts";
 
 /**
  * A reference to a name that is defined outside the expression, together with the attributes and keys that follow it,

@@ -3,11 +3,11 @@
  * index on each element.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { isElements } from "../../values/nested-values.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
 import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/value.ts";
-import { isElements } from "../../values/walk.ts";
-import type { SplatExpression, SplatStep } from "../hcl/tree.ts";
-import { getAttribute, getElement } from "./access.ts";
+import type { SplatExpression, SplatStep } from "../hcl/syntax-tree.ts";
+import { getAttribute, getElement } from "./attribute-and-index-access.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 
 /**

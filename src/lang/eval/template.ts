@@ -6,7 +6,7 @@ import { withMarks } from "../../values/marks.ts";
 import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
 import { stringValue, Unknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
-import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
+import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/syntax-tree.ts";
 import { selectBranch } from "./conditional.ts";
 import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 import { bindLoopVariables, getLoopItems } from "./for-expression.ts";

@@ -2,7 +2,7 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../hcl/parse/parse.ts";
-import type { Expression } from "../hcl/tree.ts";
+import type { Expression } from "../hcl/syntax-tree.ts";
 
 /**
  * Parses an expression for a test.

@@ -6,8 +6,8 @@ import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import type { AttributeAccess, Expression, IndexAccess, VariableExpression } from "../hcl/tree.ts";
-import { getAttribute, getElement } from "./access.ts";
+import type { AttributeAccess, Expression, IndexAccess, VariableExpression } from "../hcl/syntax-tree.ts";
+import { getAttribute, getElement } from "./attribute-and-index-access.ts";
 import { type Evaluator, reportFailure } from "./evaluator.ts";
 
 type AttributeOrIndexAccess = AttributeAccess | IndexAccess;

@@ -21,9 +21,9 @@ import {
   tupleOf,
 } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import type { Expression, FunctionCall, ObjectExpression, TupleExpression } from "../hcl/tree.ts";
-import type { OptionalAttributeDefaults } from "./defaults.ts";
+import type { Expression, FunctionCall, ObjectExpression, TupleExpression } from "../hcl/syntax-tree.ts";
 import { evaluate } from "./evaluate.ts";
+import type { OptionalAttributeDefaults } from "./optional-attribute-defaults.ts";
 import { createScope } from "./scope.ts";
 
 /** A type together with the default values of its optional attributes. */

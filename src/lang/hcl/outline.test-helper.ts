@@ -4,7 +4,7 @@
  * Operators use prefix notation, as in `(+ 1 (* 2 a))`. Literal text is shown as a JSON string, and parentheses in the
  * source as `(paren …)`.
  */
-import type { Expression, HclBody, SplatStep, TemplatePart, TemplateStripMarkers } from "./tree.ts";
+import type { Expression, HclBody, SplatStep, TemplatePart, TemplateStripMarkers } from "./syntax-tree.ts";
 
 export function outlineBody(body: HclBody): string {
   return body.items

@@ -1,7 +1,13 @@
 /**
  * @module Visits the direct subexpressions of an expression and tracks the `for` variables that are in scope for each.
  */
-import type { Expression, ForExpression, SplatStep, TemplateExpression, TemplatePart } from "./tree.ts";
+import type {
+  Expression,
+  ForExpression,
+  SplatStep,
+  TemplateExpression,
+  TemplatePart,
+} from "./syntax-tree.ts";
 
 /** The variable names of the `for` expressions and directives that enclose an expression. They shadow other names. */
 export type BoundNames = ReadonlySet<string>;

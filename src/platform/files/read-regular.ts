@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { devNull } from "node:os";
-import { checkAccess } from "./boundary.ts";
+import { checkAccess } from "./file-access-boundary.ts";
 
 /** The flags for opening a file. `O_NONBLOCK` prevents `open` from waiting for a writer if the path is a pipe. */
 const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { checkAccess } from "./boundary.ts";
+import { checkAccess } from "./file-access-boundary.ts";
 import { open, openDirectory, rename, rm, writeFile } from "./write.ts";
 
 export interface ReplaceFileOptions {

@@ -6,7 +6,7 @@ import { lstatSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { grantAccess } from "./boundary.ts";
+import { grantAccess } from "./file-access-boundary.ts";
 import { hasProcessExited, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 import { mkdtempSync, rmSync, writeFileSync } from "./write.ts";
 

@@ -6,7 +6,7 @@
  * error.
  */
 import * as fs from "node:fs";
-import { checkAccess, grantAccess } from "./boundary.ts";
+import { checkAccess, grantAccess } from "./file-access-boundary.ts";
 
 /**
  * How to check each path argument of a file operation: `target` follows a symlink in the last component, and `entry`

@@ -38,7 +38,7 @@ export const startProgram = ((program: string, ...rest: []) => {
 
 /**
  * Starts a plug-in like Node's `spawn`, even if execution is disabled, because commands such as `validate` need its
- * schema. Plug-ins are authorized separately in `src/plugins/permission.ts`.
+ * schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`.
  */
 export const startPermittedPlugin = spawn;
 

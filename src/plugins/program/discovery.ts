@@ -4,10 +4,10 @@ import { createReadStream, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { PluginLoadContext } from "../permission.ts";
+import type { PluginLoadContext } from "../plugin-opt-in.ts";
 import { isProgramName } from "../settings-file.ts";
 import { pluginError } from "./plugin-error.ts";
-import { isPrivateGroup } from "./private-group.ts";
+import { isPrivateGroup } from "./user-private-group.ts";
 
 export interface PluginExecutable {
   /** The absolute path of the executable, with symbolic links resolved. */

@@ -4,7 +4,7 @@
  * `conn3x|PROTOCOL|VERSION|tcp|127.0.0.1:PORT`, optionally followed by `|VARIABLE,VARIABLE`.
  */
 import { dirname, resolve } from "node:path";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import type { LaunchOptions } from "./launch-options.ts";
 import { pluginError, protocolError } from "./plugin-error.ts";
 

@@ -1,5 +1,5 @@
 /** @module Defines the options for starting an executable plug-in. */
-import type { EnvironmentVariables } from "../permission.ts";
+import type { EnvironmentVariables } from "../plugin-opt-in.ts";
 import type { ExecutablePluginSettings } from "../settings-file.ts";
 
 export interface LaunchOptions {

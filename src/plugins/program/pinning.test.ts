@@ -12,12 +12,12 @@ import {
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { PluginLoadContext } from "../permission.ts";
+import type { PluginLoadContext } from "../plugin-opt-in.ts";
 import { findProgram } from "./discovery.ts";
 import { platform, writePins } from "./lock-file.ts";
 import { pinPrograms, resolvePinnedProgram } from "./pinning.ts";
-import { isPrivateGroup } from "./private-group.ts";
 import { fakeProgram, writeProgram } from "./testing/fake-program.ts";
+import { isPrivateGroup } from "./user-private-group.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const name = "conn3x-resource-x";

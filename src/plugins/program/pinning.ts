@@ -6,7 +6,7 @@
  * try { await plugin.call(method, request); } finally { await plugin.close(); }
  */
 import { isDeepStrictEqual } from "node:util";
-import { checkPluginsAllowed, type PluginLoadContext } from "../permission.ts";
+import { checkPluginsAllowed, type PluginLoadContext } from "../plugin-opt-in.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
 import { findProgram, type PluginExecutable } from "./discovery.ts";
 import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch-options.ts";

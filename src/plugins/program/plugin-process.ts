@@ -7,11 +7,11 @@ import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/prot
 import { type PemCertificate, selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { type GrpcCallResult, unaryCall } from "../../platform/grpc/client.ts";
 import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
-import { type PluginChildProcess, startChild } from "./child.ts";
+import { type PluginChildProcess, startChild } from "./child-process.ts";
 import { connectToPlugin } from "./connection.ts";
+import { decodeResponse, methodName } from "./grpc-method-call.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
 import { type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
-import { decodeResponse, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { PluginSupervisor } from "./supervisor.ts";
 

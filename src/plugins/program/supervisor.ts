@@ -3,7 +3,7 @@
  * all pending and future calls. A plug-in is never restarted within a run.
  */
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { PluginChildProcess } from "./child.ts";
+import type { PluginChildProcess } from "./child-process.ts";
 import type { LaunchOptions } from "./launch-options.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 

@@ -3,9 +3,13 @@
  */
 import { workerData } from "node:worker_threads";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
-import type { PluginWorkerData, PluginWorkerReply, PluginWorkerRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWithCertificate } from "./plugin-process.ts";
+import type {
+  PluginWorkerData,
+  PluginWorkerReply,
+  PluginWorkerRequest,
+} from "./synchronous-plugin-client.ts";
 
 const { launch, certificate, port, completedCalls } = workerData as PluginWorkerData;
 const started = startPluginWithCertificate(launch, certificate);

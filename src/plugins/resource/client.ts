@@ -3,7 +3,7 @@ import { type DescMessage, isMessage, type MessageInitShape, type MessageShape }
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
-import { decodeResponse, type GrpcRequestSender } from "../program/method.ts";
+import { decodeResponse, type GrpcRequestSender } from "../program/grpc-method-call.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
 import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module Derives the kind name from a plug-in's name. For example, `conn3x-resource-motd` provides the kind `motd`.
  */
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import { isKindName } from "../plugin-kinds.ts";
 import { pluginError } from "../program/plugin-error.ts";

@@ -3,9 +3,10 @@
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { InvalidResponseError, type PluginCaller, PluginReportedError } from "./client.ts";
-import type { KindDeclaration } from "./declaration.ts";
+import { service } from "./grpc-service.ts";
+import type { KindDeclaration } from "./kind-declaration.ts";
 import type { ExecutablePluginKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
 import type {
@@ -14,7 +15,6 @@ import type {
   Script as WireScript,
 } from "./resource.generated.ts";
 import { requireShellSafe } from "./responses.ts";
-import { service } from "./service.ts";
 
 export function createOperationHooks(
   call: PluginCaller,

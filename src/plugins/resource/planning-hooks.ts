@@ -3,15 +3,16 @@
  * and PlanCheck.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { ChangeHookInput } from "../../revision/decide.ts";
-import type { ChangeAction } from "../../revision/decision.ts";
+import type { ChangeHookInput } from "../../revision/decide-instance-action.ts";
+import type { ChangeAction } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { InvalidResponseError, type PluginCaller } from "./client.ts";
-import type { KindDeclaration } from "./declaration.ts";
+import { actions, service } from "./grpc-service.ts";
+import type { KindDeclaration } from "./kind-declaration.ts";
 import type { ExecutablePluginKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
@@ -20,7 +21,6 @@ import type {
   Diagnostic as WireDiagnostic,
 } from "./resource.generated.ts";
 import { type DeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
-import { actions, service } from "./service.ts";
 
 export function createPlanningHooks(
   call: PluginCaller,

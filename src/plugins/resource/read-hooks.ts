@@ -4,19 +4,19 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { InvalidResponseError, type PluginCaller } from "./client.ts";
-import type { KindDeclaration } from "./declaration.ts";
+import { service, type WireValue } from "./grpc-service.ts";
+import type { KindDeclaration } from "./kind-declaration.ts";
 import { encodeObject } from "./requests.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
 import { type DeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
-import { service, type WireValue } from "./service.ts";
-import { findMissingSecrets, fingerprint } from "./write-only.ts";
+import { findMissingSecrets, fingerprint } from "./write-only-attributes.ts";
 
 export type ExecutablePluginKind = StepKind<string, WireValue>;
 

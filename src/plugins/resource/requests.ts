@@ -3,13 +3,13 @@ import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import type { ChangeContext } from "../../revision/decide.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { getRootName } from "../../revision/object-comparison.ts";
-import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
+import { actions, type WireValue } from "./grpc-service.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
-import { actions, type WireValue } from "./service.ts";
 
 const loginBlock = "ssh";
 

@@ -2,11 +2,11 @@
  * @module Validates and converts the values in a resource plug-in's responses. All functions throw
  * `InvalidResponseError` for invalid input.
  */
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { fromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
-import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";

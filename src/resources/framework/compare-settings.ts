@@ -2,7 +2,7 @@
  * @module Compares configured settings with the values on a host, taking defaults and equivalent forms into account.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { Plain } from "../../values/plain.ts";
+import type { Plain } from "../../values/plain-data.ts";
 import { hasUnknown } from "./plain-settings.ts";
 import {
   type Desired,

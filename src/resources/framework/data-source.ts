@@ -1,13 +1,13 @@
 /**
- * @module Provides `defineDataSource`. A definition only describes its queries, and `src/core/read/read-data.ts` runs
+ * @module Provides `defineDataSource`. A definition only describes its queries, and `src/core/read/read-data-source.ts` runs
  * them on the host.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sshBlock } from "../../host/login/index.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { definedMembers, HookRequestBuilder, withoutUndefined } from "./definition-members.ts";
+import { definedMembers, HookRequestBuilder, withoutUndefined } from "./common-kind-properties.ts";
 import type { FactQuery } from "./fact-query.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";

@@ -5,7 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
@@ -15,7 +15,7 @@ import {
   HookRequestBuilder,
   KindDefinitionError,
   withoutUndefined,
-} from "./definition-members.ts";
+} from "./common-kind-properties.ts";
 import type { DifferenceHooks } from "./differences.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { StepKind } from "./kind.ts";

@@ -2,8 +2,8 @@
  * @module Produces readable descriptions of drift for attributes whose values explain little, such as a digest or an
  * `in_sync` flag. Plans, drift reports and verification errors show these descriptions instead of the raw values.
  */
-import { quoted } from "../../diagnostics/quoted.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 
 /** One way in which a host differs from the desired state. */

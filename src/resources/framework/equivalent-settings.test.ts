@@ -1,12 +1,12 @@
 /** Checks that changing a setting to an equivalent spelling keeps the revision, and therefore runs no handler. */
 import { createHash } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { decide } from "../../revision/decide.ts";
+import { decide } from "../../revision/decide-instance-action.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type Plain } from "../../values/plain.ts";
+import { fromPlain, type Plain } from "../../values/plain-data.ts";
 import { absentBlock } from "../../values/schema/schema.ts";
 import { isUnknown, nullValue, objectValue, stringValue, type Value } from "../../values/value.ts";
-import { getPath } from "../../values/walk.ts";
 import { kinds } from "../index.ts";
 
 type Settings = Readonly<Record<string, Plain>>;

@@ -3,7 +3,7 @@
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Script } from "../../host/shell/script.ts";
 import { raw } from "../../host/shell/script.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { CommandResponse, Probe } from "./operation.ts";
 
 /**

@@ -63,8 +63,8 @@ export type {
   StepDefinition,
   ValidateRequest,
 } from "./step-definition.ts";
-export type { ChangeContext } from "../../revision/decide.ts";
-export type { ChangeAction, ContentChange } from "../../revision/decision.ts";
+export type { ChangeContext } from "../../revision/decide-instance-action.ts";
+export type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 
 // Declaring, reading and comparing settings.
 export {
@@ -80,7 +80,7 @@ export {
   wholeNumber,
   rejectNullValues,
   rejectUrlCredentials,
-} from "./checks.ts";
+} from "./setting-checks.ts";
 export {
   findDifferingSettings,
   driftedValues,
@@ -113,7 +113,7 @@ export {
   type Plain,
   type PlainObject,
   toPlain,
-} from "../../values/plain.ts";
+} from "../../values/plain-data.ts";
 export {
   type Attribute,
   type AttributeOptions,
@@ -177,7 +177,7 @@ export {
   parseRecords,
   parseSections,
   type Sections,
-} from "./sections.ts";
+} from "./query-output-sections.ts";
 
 // Errors and warnings.
 export {
@@ -192,7 +192,7 @@ export {
   suggestOrListChoices,
   suggestName,
 } from "../../diagnostics/suggestions.ts";
-export { quoted } from "../../diagnostics/quoted.ts";
+export { quoted } from "../../diagnostics/quote-names.ts";
 export {
   asRefusal,
   markBlocking,

@@ -7,11 +7,11 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ChangeContext, ChangeHookInput } from "../../revision/decide.ts";
-import type { ChangeAction, ContentChange } from "../../revision/decision.ts";
+import type { ChangeContext, ChangeHookInput } from "../../revision/decide-instance-action.ts";
+import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import type { Plain, PlainObject } from "../../values/plain.ts";
-import type { EntryTrackingHooks } from "../../values/schema/members.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
+import type { EntryTrackingHooks } from "../../values/schema/entry-tracking.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { DifferenceHooks } from "./differences.ts";
 import type { FactQuery, FollowUpQuery, ReadResult } from "./fact-query.ts";

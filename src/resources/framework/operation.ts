@@ -3,7 +3,7 @@
  * `src/host/ssh`.
  */
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import type { PutFileRequest } from "../../host/shell/put-request.ts";
+import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 
 /** One action that Conn3x performs on a host on behalf of a kind. */

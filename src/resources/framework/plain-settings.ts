@@ -1,5 +1,5 @@
 /** @module Helpers for reading setting values that may be null or unknown. */
-import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
 
 /** Checks whether a value is unknown or contains an unknown value at any depth. */

@@ -1,7 +1,7 @@
 /**
  * @module Types for the context that resource types receive during planning, and for the side effects that they report.
  */
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {

@@ -2,7 +2,7 @@
  * @module Options that control how a kind's objects appear in human-readable plans, beyond the information in the
  * schema.
  */
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 /** One line of a plan, with the sign that marks it as an addition, a removal or a change. */
 export type PlanDetail = readonly [sign: "+" | "-" | "~", text: string];

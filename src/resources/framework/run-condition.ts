@@ -1,7 +1,7 @@
 /** @module Decides when to rerun a step that has no state to read back from the host, such as a command (rule C13). */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Plain } from "../../values/plain.ts";
+import type { Plain } from "../../values/plain-data.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import type { ModifyRequest } from "./step-definition.ts";
 import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";

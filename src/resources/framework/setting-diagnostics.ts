@@ -9,7 +9,7 @@ import {
   withoutFailureCause,
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { at } from "../../values/path.ts";
 import type { ReadResult } from "./fact-query.ts";

@@ -3,7 +3,7 @@
  * of the batch is applied, so each kind must predict how the earlier steps change its facts.
  */
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { Operation } from "./operation.ts";
 

@@ -9,11 +9,11 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ChangeContext } from "../../revision/decide.ts";
-import type { ChangeAction, ContentChange } from "../../revision/decision.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
+import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
-import type { Plain } from "../../values/plain.ts";
+import type { Plain } from "../../values/plain-data.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
 import type { Difference } from "./differences.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";

@@ -11,7 +11,7 @@ export {
   squattedReason,
   squattingCheckFunctions,
 } from "../../host/shell/walk/squatting-check.ts";
-export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter.ts";
+export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter-directory.ts";
 export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/for-each-entry.ts";
 export {
   printMountsFunction,
@@ -31,7 +31,7 @@ export {
   checkServerSocket,
   checkSourcesOfFile,
   checkUserLinks,
-} from "./paths/owned-inputs.ts";
+} from "./paths/input-ownership-checks.ts";
 export { buildOwnerAliasScript, hasDifferentOwnerNames, takeOwnerAliases } from "./paths/owner-names.ts";
 export {
   buildPathsScript,
@@ -42,7 +42,7 @@ export {
   toRealNames,
   takePaths,
 } from "./paths/path-facts.ts";
-export { chunkPaths } from "./paths/path-survey.ts";
+export { chunkPaths } from "./paths/path-safety-scan.ts";
 export { removeFileAt } from "./paths/remove-file.ts";
 export { pathBatch } from "./paths/path-batch.ts";
 export {
@@ -79,7 +79,12 @@ export {
   printUntrustedOwner,
   type EntryOwnership,
 } from "./paths/untrusted-owner.ts";
-export { shouldFollowLink, type PathSettings, type PathQueryKey, pathSubject } from "./paths/subject.ts";
+export {
+  shouldFollowLink,
+  type PathSettings,
+  type PathQueryKey,
+  pathSubject,
+} from "./paths/path-query-key.ts";
 export { requireTrustedParents, requireTrustedTrees, trustChecks } from "./paths/trusted-tree.ts";
 export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted-path.ts";
 export {
@@ -109,7 +114,7 @@ export {
   insertionIndex,
   findUnmatchedAnchor,
   unmatchedAnchorWarning,
-} from "./text/anchors.ts";
+} from "./text/insert-position.ts";
 export {
   anchorSettings,
   checkEntryName,
@@ -173,7 +178,7 @@ export {
   hasUnconfirmedChange,
   type SshConnection,
   unconfirmedChangeLock,
-} from "./accounts/connection.ts";
+} from "./accounts/ssh-connection.ts";
 export {
   listUserGroups,
   buildAccountsScript,
@@ -184,7 +189,7 @@ export {
   type User,
   findUsersByPrimaryGroup,
   findUserById,
-} from "./accounts/database.ts";
+} from "./accounts/account-database.ts";
 export { findKeyPathLockout } from "./accounts/key-path-lockout.ts";
 export {
   asAbsent,
@@ -198,7 +203,7 @@ export {
 } from "./accounts/settings.ts";
 export { runAsUser } from "./run-as-user.ts";
 export { asOptional, spaceCheckThreshold } from "./requirements/check-requirement.ts";
-export { programCheckFunctions, missingProgramError } from "./programs.ts";
+export { programCheckFunctions, missingProgramError } from "./missing-programs.ts";
 
 // Configuration files, systemd and the running system.
 export { buildCaseStatement } from "./case-statement.ts";
@@ -240,7 +245,7 @@ export {
 } from "../../diagnostics/failure-cause.ts";
 export { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 export { cloneFile } from "../../host/shell/preserve-attributes.ts";
-export { produceFile } from "../../host/shell/put-script.ts";
+export { produceFile } from "../../host/shell/put-file-script.ts";
 export { renameOver } from "../../host/shell/rename-over.ts";
 export { fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
 export {

@@ -2,7 +2,7 @@
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { splitHostKey } from "../../values/address.ts";
-import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
+import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";

@@ -13,7 +13,7 @@
  * attribute has no value yet.
  */
 import { isDeepStrictEqual } from "node:util";
-import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
+import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { hasUnknown, knownStrings, type WithoutUnknowns } from "./plain-settings.ts";

@@ -24,5 +24,5 @@ export {
   type PlannedChange,
   planHasChanges,
 } from "../../engine/index.ts";
-export type { Decision, Reason } from "../../revision/decision.ts";
+export type { Decision, Reason } from "../../revision/plan-decision.ts";
 export { version } from "../../core/index.ts";

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { toPlain } from "../../values/plain.ts";
+import { toPlain } from "../../values/plain-data.ts";
 import { openPlan } from "./open-plan.ts";
 
 const before = process.cwd();

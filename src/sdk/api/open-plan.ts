@@ -1,6 +1,6 @@
 /** @module Creates a plan with the embedded engine, so that a program can inspect it and decide whether to apply it. */
 
-import type { AnalyzedConfiguration } from "../../analyzers/input/deployment.ts";
+import type { AnalyzedConfiguration } from "../../analyzers/input/analyzer-input.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";

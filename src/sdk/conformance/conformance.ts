@@ -5,21 +5,21 @@
 import { basename, resolve } from "node:path";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import { createLaunchOptions, restrictEnvironment } from "../../plugins/program/launch-options.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { readManifest } from "../../plugins/program/plugin-process.ts";
-import { createProgramKind } from "../../plugins/resource/program-kind.ts";
+import { startBlockingPlugin } from "../../plugins/program/synchronous-plugin-client.ts";
+import { createProgramKind } from "../../plugins/resource/executable-plugin-kind.ts";
 import { addKind } from "../../resources/index.ts";
 import { useDemoHost } from "../testing/demo-test-host.ts";
 import { createFixture } from "../testing/fixture.ts";
 import { toContractProvider } from "../testing/harness.ts";
 import { defineContractTests } from "../testing/lifecycle.ts";
-import { readCases, toLifecycleCase } from "./cases-file.ts";
 import { defineIdleTest, defineKillTests, defineMessageTests } from "./fault-tests.ts";
 import { PluginUnderTest } from "./plugin-under-test.ts";
 import { useRemoteHost } from "./remote-host.ts";
 import { afterAll, describe, runTests, type TestResult } from "./runner.ts";
+import { readCases, toLifecycleCase } from "./test-cases-file.ts";
 
 export interface ConformanceOptions {
   /** The path of the plug-in executable. */

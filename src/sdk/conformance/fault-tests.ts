@@ -4,11 +4,11 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
+import { methodName } from "../../plugins/program/grpc-method-call.ts";
 import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
-import { methodName } from "../../plugins/program/method.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
-import { service } from "../../plugins/resource/service.ts";
+import { startBlockingPlugin } from "../../plugins/program/synchronous-plugin-client.ts";
+import { service } from "../../plugins/resource/grpc-service.ts";
 import { isNull } from "../../values/value.ts";
 import type { ContractTestFixture } from "../testing/fixture.ts";
 import type { StoredInstance } from "../testing/harness.ts";

@@ -1,7 +1,11 @@
 /** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
-import { type SynchronousPluginClient, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
+
+import type { GrpcRequestSender } from "../../plugins/program/grpc-method-call.ts";
 import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
-import type { GrpcRequestSender } from "../../plugins/program/method.ts";
+import {
+  type SynchronousPluginClient,
+  startBlockingPlugin,
+} from "../../plugins/program/synchronous-plugin-client.ts";
 
 export interface RecordedCall {
   readonly path: string;

@@ -3,7 +3,7 @@ import { resolveConfiguredLogin } from "../../core/index.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import { quote } from "../../host/shell/script.ts";
 import { createSessionPool, type Session } from "../../host/ssh/index.ts";
-import { fromPlain, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import type { ContractHost } from "../testing/fixture.ts";
 import { normalizeSettings } from "../testing/harness.ts";

@@ -1,8 +1,8 @@
 /** @module Defines the root construct for programs that do not use a CDK. */
 import { resolve } from "node:path";
 import { Construct, type IConstruct } from "constructs";
-import { addTarget, SynthesisError } from "./target.ts";
-import { writeAndCompile } from "./write.ts";
+import { addTarget, SynthesisError } from "./synthesis-target.ts";
+import { writeAndCompile } from "./write-synthesized-files.ts";
 
 /**
  * A visitor that validates or modifies constructs before synthesis. It is compatible with `IAspect` in CDK Terrain and

@@ -1,8 +1,8 @@
 /** @module Constructs for standard OpenTofu blocks, intended for programs that do not use a CDK. */
 import type { Construct, IConstruct } from "constructs";
-import { BlockConstruct, type BlockConstructProps } from "./element.ts";
+import { BlockConstruct, type BlockConstructProps } from "./block-construct.ts";
 import { reference } from "./expression.ts";
-import type { Condition } from "./members.ts";
+import type { Condition } from "./step-handler-module.ts";
 
 export interface BlockProps extends BlockConstructProps {
   /** The block type, such as `resource` or `terraform`. */

@@ -11,12 +11,12 @@ import type { TerraformStack } from "cdktn";
 import { Construct } from "constructs";
 import { Block } from "./blocks.ts";
 import { expr } from "./expression.ts";
-import type { Inputs } from "./input.ts";
+import type { Inputs } from "./input-types.ts";
 import type { Ssh } from "./kinds.generated.ts";
 import { hasPlaceholder } from "./placeholder.ts";
+import { addTarget, SynthesisError, type TokenAdapter } from "./synthesis-target.ts";
 import { synthesize } from "./synthesize.ts";
-import { addTarget, SynthesisError, type TokenAdapter } from "./target.ts";
-import { writeAndCompile } from "./write.ts";
+import { writeAndCompile } from "./write-synthesized-files.ts";
 
 type Cdk = typeof import("cdktn");
 

@@ -1,8 +1,8 @@
 /** @module Defines the `Circuit` construct and the `host` and `each` references. */
 import type { Construct } from "constructs";
-import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./element.ts";
+import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./block-construct.ts";
 import { expr } from "./expression.ts";
-import type { Input, Inputs } from "./input.ts";
+import type { Input, Inputs } from "./input-types.ts";
 import type { Definition } from "./kind.ts";
 import type { Facts, Ssh } from "./kinds.generated.ts";
 import {
@@ -12,7 +12,7 @@ import {
   type ModuleOptions,
   Step,
   type StepOptions,
-} from "./members.ts";
+} from "./step-handler-module.ts";
 
 /** A number of hosts, given as a count or as a percentage. */
 type HostCount = number | `${number}%`;

@@ -1,11 +1,16 @@
 /** @module Represents HCL expressions as JavaScript objects. */
 import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
-import { isIdentifier } from "../../values/strings.ts";
-import type { Expression, Reference } from "./input.ts";
+import { isIdentifier } from "../../values/lexical-rules.ts";
+import type { Expression, Reference } from "./input-types.ts";
 import { createPlaceholder, type ExpressionRenderer, expressions } from "./placeholder.ts";
-import { checkInterpolationPositions, normalizeForEmbedding, toHclOperand, toHclSource } from "./source.ts";
-import { pathFromTarget } from "./target.ts";
+import { pathFromTarget } from "./synthesis-target.ts";
+import {
+  checkInterpolationPositions,
+  normalizeForEmbedding,
+  toHclOperand,
+  toHclSource,
+} from "./to-hcl-expression.ts";
 
 /**
  * Creates a proxy that represents an HCL expression. Reading a property of the proxy returns a reference to that

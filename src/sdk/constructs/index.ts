@@ -6,7 +6,7 @@
 export { App, type AppProps, type Aspect } from "./app.ts";
 export { Conn3xProvider, type Conn3xProviderProps } from "./cdk.ts";
 export { synthesize } from "./synthesize.ts";
-export { SynthesisError } from "./target.ts";
+export { SynthesisError } from "./synthesis-target.ts";
 
 export { Circuit, type CircuitProps } from "./circuit.ts";
 export {
@@ -17,14 +17,14 @@ export {
   type ModuleOptions,
   Step,
   type StepOptions,
-} from "./members.ts";
+} from "./step-handler-module.ts";
 export { Block, type BlockProps, Output, type OutputProps, Variable, type VariableProps } from "./blocks.ts";
 export type { ReadyMadeCircuits } from "./circuits.generated.ts";
-export type { Dependency } from "./element.ts";
+export type { Dependency } from "./block-construct.ts";
 
 export { expr, localPath } from "./expression.ts";
 export { each, type Host, host } from "./circuit.ts";
-export type { Expression, Input, Inputs, Reference, UntypedExpression } from "./input.ts";
+export type { Expression, Input, Inputs, Reference, UntypedExpression } from "./input-types.ts";
 
 export { declareKind, type Definition, type Kind } from "./kind.ts";
 export * from "./kinds.generated.ts";

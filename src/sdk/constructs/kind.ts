@@ -2,7 +2,7 @@
  * @module Defines the factory functions, such as `file(...)`, that create a step or handler definition from its
  * settings.
  */
-import type { Inputs } from "./input.ts";
+import type { Inputs } from "./input-types.ts";
 
 declare const attributesType: unique symbol;
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseTemplate } from "../../lang/hcl/parse/parse.ts";
-import type { TemplatePart } from "../../lang/hcl/tree.ts";
+import type { TemplatePart } from "../../lang/hcl/syntax-tree.ts";
 import {
   App,
   Circuit,

@@ -5,10 +5,10 @@
 import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { BlockConstruct } from "./element.ts";
+import { BlockConstruct } from "./block-construct.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
-import { toHclTree } from "./source.ts";
-import { SynthesisError } from "./target.ts";
+import { SynthesisError } from "./synthesis-target.ts";
+import { toHclTree } from "./to-hcl-expression.ts";
 
 /**
  * Returns the files of an app or stack as JSON values, keyed by file name. This function is intended for assertions and

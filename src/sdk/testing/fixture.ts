@@ -1,7 +1,7 @@
 /** @module Provides the host, provider and settings that the contract tests of one test case share. */
 import { beforeAll, expect } from "vitest";
-import type { ChangeReasonKind, Decision } from "../../revision/decision.ts";
-import { type PlainObject, toPlain } from "../../values/plain.ts";
+import type { ChangeReasonKind, Decision } from "../../revision/plan-decision.ts";
+import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";

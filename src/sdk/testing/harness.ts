@@ -5,13 +5,13 @@
 import { expect } from "vitest";
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import type { Decision, InstancePlanAction } from "../../revision/decision.ts";
-import { valuesEqual } from "../../values/equal.ts";
+import type { Decision, InstancePlanAction } from "../../revision/plan-decision.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
-import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain.ts";
+import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain-data.ts";
 import { type BlockSchema, schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { checkPlan, checkResult, checkSecondPlan, checkStoredState } from "./rules.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import { checkPlan, checkResult, checkSecondPlan, checkStoredState } from "./provider-response-assertions.ts";
 
 /** A resource instance as it is stored in the state. */
 export interface StoredInstance {

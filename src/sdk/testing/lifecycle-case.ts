@@ -1,5 +1,5 @@
 /** @module Defines the test cases for the contract suite. */
-import type { PlainObject } from "../../values/plain.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 
 /**
  * Describes how to create, update and tamper with one object in the contract suite. Scripts are POSIX shell code that

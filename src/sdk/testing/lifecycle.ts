@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { valuesEqual } from "../../values/equal.ts";
 import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
 import { type ContractProvider, type StoredInstance, toContractProvider } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";

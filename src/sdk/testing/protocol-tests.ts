@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
-import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import { type ContractTestFixture, getAttribute } from "./fixture.ts";

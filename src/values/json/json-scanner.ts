@@ -2,7 +2,7 @@
  * @module A single-pass JSON scanner. The caller reads each value as a string, a number literal or raw source text, and
  * can get its offsets. Source: RFC 8259.
  */
-import { replaceLoneSurrogates } from "../strings.ts";
+import { replaceLoneSurrogates } from "../lexical-rules.ts";
 import { type ExpectedJsonToken, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "bool" | "null";

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "../big-float.ts";
-import { valuesEqual } from "../equal.ts";
 import {
   boolType,
   dynamicType,
@@ -26,6 +25,7 @@ import {
   unknownValue,
   type Value,
 } from "../value.ts";
+import { valuesEqual } from "../value-equality.ts";
 import { fromJson, jsonText, parseJson, toJson, typeFromJson, typeToJson } from "./json.ts";
 
 it("reuses the requested type object for a decoded object", () => {

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "../big-float.ts";
-import { valuesEqual } from "../equal.ts";
 import {
   boolType,
   dynamicType,
@@ -28,6 +27,7 @@ import {
   unknownValue,
   type Value,
 } from "../value.ts";
+import { valuesEqual } from "../value-equality.ts";
 import { decodeMsgpack, encodeMsgpack } from "./msgpack.ts";
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");

@@ -3,8 +3,8 @@
  */
 
 import { memoize } from "../memoize.ts";
+import { isEntries } from "../nested-values.ts";
 import { nullValue, objectValue, type Value } from "../value.ts";
-import { isEntries } from "../walk.ts";
 import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";
 

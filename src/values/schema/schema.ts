@@ -12,7 +12,7 @@
 import { objectOfType } from "../concrete-type.ts";
 import type { JsonObject } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
-import type { Plain } from "../plain.ts";
+import type { Plain } from "../plain-data.ts";
 import {
   boolType,
   dynamicType,

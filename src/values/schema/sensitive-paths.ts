@@ -5,9 +5,9 @@
 
 import type { MarkedPath } from "../marks.ts";
 import { memoize } from "../memoize.ts";
+import { isElements, isEntries } from "../nested-values.ts";
 import type { Path } from "../path.ts";
 import type { Value } from "../value.ts";
-import { isElements, isEntries } from "../walk.ts";
 import { writeOnlySettings } from "./attribute-flags.ts";
 import type { BlockSchema } from "./schema.ts";
 

@@ -8,9 +8,9 @@
  */
 
 import { BigFloat } from "../big-float.ts";
+import { children, isElements, isEntries } from "../nested-values.ts";
 import type { Value } from "../value.ts";
-import { children, isElements, isEntries } from "../walk.ts";
-import { StringSearchTrie } from "./string-index.ts";
+import { StringSearchTrie } from "./string-search-trie.ts";
 
 /**
  * The length limits of a secret, in characters. Shorter strings cannot be masked, and longer strings are files, which

@@ -1,4 +1,4 @@
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const settings = (root: string) => ({ path: `${root}/a`, entry: "user:plain", permissions: "rw" });

@@ -1,4 +1,4 @@
-import type { Plain } from "../../../src/values/plain.ts";
+import type { Plain } from "../../../src/values/plain-data.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 /** Returns the settings of a stopped container. The lab test covers running containers with both engines. */

@@ -1,4 +1,4 @@
-import type { Plain } from "../../../src/values/plain.ts";
+import type { Plain } from "../../../src/values/plain-data.ts";
 import { invalidDatabaseSettings, prints, psql, stateOwnershipCase } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 

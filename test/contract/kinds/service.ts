@@ -1,4 +1,4 @@
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const service = (): PlainObject => ({ name: "web", running: true, enabled: true, masked: false });

@@ -8,7 +8,7 @@ import { kinds } from "../../../src/resources/index.ts";
 import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
 import { createDriver, normalizeSettings } from "../../../src/sdk/testing/harness.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
-import { fromPlain } from "../../../src/values/plain.ts";
+import { fromPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 

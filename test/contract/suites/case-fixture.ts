@@ -8,7 +8,7 @@ import { HostError, type Session, type SessionPool } from "../../../src/host/ssh
 import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
 import { type AppliedInstance, createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 
 export type CaseFixture = ReturnType<typeof createCaseFixture>;
 

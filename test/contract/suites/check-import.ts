@@ -1,8 +1,8 @@
 /** @module Imports an object that is already in the desired state, and then applies its configuration. */
 import { expect } from "vitest";
 import { createDriver, toContractProvider } from "../../../src/sdk/testing/harness.ts";
+import { getPath } from "../../../src/values/nested-values.ts";
 import { at } from "../../../src/values/path.ts";
-import { getPath } from "../../../src/values/walk.ts";
 import { contracts } from "../kinds.ts";
 import { type CaseFixture, expectSuccess } from "./case-fixture.ts";
 

@@ -7,9 +7,9 @@ import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
 import { rollBackAbandonedChange } from "../../../src/host/shell/unconfirmed-change.ts";
 import { createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import { isWhollyKnown, rebuild } from "../../../src/values/nested-values.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
-import { isWhollyKnown, rebuild } from "../../../src/values/walk.ts";
 import { type CaseFixture, expectSuccess } from "./case-fixture.ts";
 
 export async function checkKills(subject: CaseFixture): Promise<void> {

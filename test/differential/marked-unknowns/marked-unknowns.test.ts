@@ -6,7 +6,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
-import { createFunctionTable } from "../../../src/lang/eval/functions/table.ts";
+import { createFunctionTable } from "../../../src/lang/eval/functions/function-table.ts";
 import { failure, findEngine } from "../console.ts";
 import { configuration, evaluateLikeConsole } from "../expression-results.ts";
 import {

@@ -2,7 +2,7 @@
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { parseExpression } from "../../../src/lang/hcl/parse/parse.ts";
-import type { Expression, FunctionCall } from "../../../src/lang/hcl/tree.ts";
+import type { Expression, FunctionCall } from "../../../src/lang/hcl/syntax-tree.ts";
 
 /**
  * Returns an expression for an unknown value of the same type as `text`. The length of a collection is also unknown.

@@ -16,8 +16,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { peekState } from "../../../src/engine/state/peek.ts";
 import { readState } from "../../../src/engine/state/read-state.ts";
+import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import { journalPath } from "../../../src/engine/state/store.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fromPlain, toPlain } from "../../../src/values/plain.ts";
+import { fromPlain, toPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";

@@ -2,7 +2,7 @@
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { mysql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { psql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";

@@ -1,6 +1,6 @@
 /** Tests that a plan warns about a path that the apply will refuse, even if other steps change the host. */
 import { beforeAll, expect, test } from "vitest";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 

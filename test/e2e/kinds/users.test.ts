@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
 import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";

@@ -1,6 +1,6 @@
 /** Tests that `git` is safe from other users on the host and preserves local data. */
 import { beforeAll, describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 

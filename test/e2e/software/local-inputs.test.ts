@@ -4,9 +4,9 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inputs.ts";
+import { checkOwnedPath } from "../../../src/resources/framework/paths/input-ownership-checks.ts";
 import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 

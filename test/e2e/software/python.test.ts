@@ -1,6 +1,6 @@
 /** Tests `python_environment` with pip and with wheels that the test builds. */
 import { beforeAll, expect, test } from "vitest";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";

@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 

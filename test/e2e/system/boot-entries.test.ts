@@ -3,7 +3,7 @@
  * are written.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import type { PlainObject } from "../../../src/values/plain.ts";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { swapStub } from "./kernel-stubs.ts";

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 

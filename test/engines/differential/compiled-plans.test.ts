@@ -12,7 +12,7 @@ import { createProvider } from "../../../src/core/create-provider.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
-import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain.ts";
+import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain-data.ts";
 import { Unknown, type Value } from "../../../src/values/value.ts";
 import { circuitNames, compileAsModules, compileCircuit, inputs } from "../../differential/circuit-corpus.ts";
 import { findEngines } from "../engine.ts";

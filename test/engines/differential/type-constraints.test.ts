@@ -2,14 +2,14 @@
 import { describe, expect, it } from "vitest";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { applyDefaults } from "../../../src/lang/eval/defaults.ts";
 import { evaluate } from "../../../src/lang/eval/evaluate.ts";
+import { applyDefaults } from "../../../src/lang/eval/optional-attribute-defaults.ts";
 import { createScope } from "../../../src/lang/eval/scope.ts";
 import { parseTypeConstraint } from "../../../src/lang/eval/type-constraint.ts";
 import { parseExpression } from "../../../src/lang/hcl/parse/parse.ts";
-import type { Expression } from "../../../src/lang/hcl/tree.ts";
+import type { Expression } from "../../../src/lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../src/values/convert.ts";
-import { showValue } from "../../../src/values/show.ts";
+import { showValue } from "../../../src/values/format-value.ts";
 import { findEngine } from "../../differential/console.ts";
 
 /** Pairs of a type constraint and a value to convert. */

@@ -6,12 +6,12 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { literalString } from "../../../src/compiler/hosts/literal.ts";
+import { literalString } from "../../../src/compiler/hosts/literal-expressions.ts";
 import { emitJson, literalKey, loadConfiguration } from "../../../src/compiler/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
 import { printExpression } from "../../../src/lang/hcl/print/print.ts";
-import type { Block, Expression, HclBody } from "../../../src/lang/hcl/tree.ts";
+import type { Block, Expression, HclBody } from "../../../src/lang/hcl/syntax-tree.ts";
 import { kinds as builtIn, documentedKinds } from "../../../src/resources/index.ts";
 import * as ts from "../../../src/sdk/constructs/index.ts";
 import { string } from "../../../src/values/schema/schema.ts";

@@ -10,9 +10,9 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
-import { toPlain } from "../../../src/values/plain.ts";
+import { getPath } from "../../../src/values/nested-values.ts";
+import { toPlain } from "../../../src/values/plain-data.ts";
 import { isUnknown } from "../../../src/values/value.ts";
-import { getPath } from "../../../src/values/walk.ts";
 
 let folder: string;
 beforeEach(() => {

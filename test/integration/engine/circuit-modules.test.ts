@@ -12,7 +12,7 @@ import { classifyEffect } from "../../../src/engine/json/change-effect.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
-import { type PlainObject, toPlain } from "../../../src/values/plain.ts";
+import { type PlainObject, toPlain } from "../../../src/values/plain-data.ts";
 import { localSessions } from "../../engines/local-sessions.ts";
 
 let directory: string;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { loadConfiguration } from "../../../src/compiler/source/load.ts";
+import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";

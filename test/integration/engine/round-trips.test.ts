@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
-import { loadConfiguration } from "../../../src/compiler/source/load.ts";
+import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";

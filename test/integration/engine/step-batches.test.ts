@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { loadConfiguration } from "../../../src/compiler/source/load.ts";
+import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import type { Provider } from "../../../src/core/provider.ts";
 import type { Event } from "../../../src/engine/event.ts";

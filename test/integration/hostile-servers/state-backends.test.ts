@@ -2,12 +2,12 @@
 import { createServer as createHttpServer, type Server as HttpServer, type RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import { createHttpBackend } from "../../../src/engine/state/backend/http-server.ts";
+import { createHttpBackend } from "../../../src/engine/state/backend/http-backend.ts";
 import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
-import { createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
+import { createPgBackend } from "../../../src/engine/state/backend/pg-backend.ts";
 import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
-import { peekState } from "../../../src/engine/state/peek.ts";
+import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
 import { lockOptions } from "../../../src/engine/testing/store-instances.ts";
 

@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { evaluate } from "../../../src/lang/eval/evaluate.ts";
-import { createFunctionTable, type FunctionTableOptions } from "../../../src/lang/eval/functions/table.ts";
+import {
+  createFunctionTable,
+  type FunctionTableOptions,
+} from "../../../src/lang/eval/functions/function-table.ts";
 import { createScope } from "../../../src/lang/eval/scope.ts";
 import { parseTestExpression } from "../../../src/lang/eval/testing.ts";
-import { showValue } from "../../../src/values/show.ts";
+import { showValue } from "../../../src/values/format-value.ts";
 
 /** The functions listed by `tofu metadata functions -json`, except the provider and console functions. */
 const names =

@@ -24,7 +24,7 @@ import {
   buildTransactionScript,
   withPackageManager,
 } from "../../../src/resources/software/package/transaction.ts";
-import type { Plain, PlainObject } from "../../../src/values/plain.ts";
+import type { Plain, PlainObject } from "../../../src/values/plain-data.ts";
 
 let root: string;
 beforeEach(() => {

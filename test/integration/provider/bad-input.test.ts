@@ -28,7 +28,7 @@ import type { Diagnostic as WireDiagnostic } from "../../../provider/wire/tfplug
 import { toWireValue } from "../../../provider/wire/values.ts";
 import { providerSchema } from "../../../src/core/create-provider.ts";
 import { encodeMsgpack } from "../../../src/values/msgpack/msgpack.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { dynamicType } from "../../../src/values/type.ts";
 import { nullValue, Unknown } from "../../../src/values/value.ts";

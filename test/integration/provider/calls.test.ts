@@ -27,7 +27,7 @@ import { useProviderProcesses } from "../../../provider/testing/process.ts";
 import { BlockSchema } from "../../../provider/wire/tfplugin6.generated.ts";
 import { fromWireValue, toWireValue } from "../../../provider/wire/values.ts";
 import { createCodec } from "../../../src/platform/grpc/protobuf.ts";
-import { fromPlain, type Plain, toPlain } from "../../../src/values/plain.ts";
+import { fromPlain, type Plain, toPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue } from "../../../src/values/value.ts";
 

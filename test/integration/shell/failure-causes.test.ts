@@ -17,9 +17,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { performOperations } from "../../../src/core/apply/perform-operations.ts";
-import { createProviderSettings, toDiagnostic } from "../../../src/core/context.ts";
 import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
+import { createProviderSettings, toDiagnostic } from "../../../src/core/provider-context.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
 import type { AnyStepKind } from "../../../src/core/read/step-facts.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
@@ -29,7 +29,7 @@ import { lines, type Script } from "../../../src/host/shell/script.ts";
 import { walkFunctions } from "../../../src/host/shell/walk/safe-walk.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
-import { enterDirectory } from "../../../src/resources/framework/directories/enter.ts";
+import { enterDirectory } from "../../../src/resources/framework/directories/enter-directory.ts";
 import type { Operation } from "../../../src/resources/framework/operation.ts";
 import { makeLink, removeLinkAt } from "../../../src/resources/framework/paths/make-link.ts";
 import { removeFileAt } from "../../../src/resources/framework/paths/remove-file.ts";
@@ -41,7 +41,7 @@ import {
 } from "../../../src/resources/framework/setting-diagnostics.ts";
 import { testObject } from "../../../src/resources/framework/testing/test-object.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { objectOf, stringType } from "../../../src/values/type.ts";
 
 /** Root can search every directory, so the scripts run as the user `nobody` if the tests run as root. */

@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { stripShell } from "../../../scripts/shell-text.mjs";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { plainObject } from "../../../src/core/objects.ts";
-import { putNewScript } from "../../../src/host/shell/put-new-script.ts";
-import { putScript } from "../../../src/host/shell/put-script.ts";
+import { plainObject } from "../../../src/core/object-conversion.ts";
+import { putNewScript } from "../../../src/host/shell/create-files-script.ts";
+import { putScript } from "../../../src/host/shell/put-file-script.ts";
 import { raw, Script } from "../../../src/host/shell/script.ts";
 import {
   beginUnconfirmedChange,
@@ -19,13 +19,13 @@ import {
   rollBackAbandonedChange,
   rollBackChange,
 } from "../../../src/host/shell/unconfirmed-change.ts";
-import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-dialogue.ts";
+import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-prompt.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { listMarks } from "../../../src/host/ssh/shell/operation-mark.ts";
+import { listMarks } from "../../../src/host/ssh/shell/command-marker.ts";
 import { createRequestWriter } from "../../../src/host/ssh/shell/request-writer.ts";
-import * as shellLines from "../../../src/host/ssh/shell/shell-lines.ts";
+import * as shellLines from "../../../src/host/ssh/shell/shell-command-lines.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 import { isResponseError } from "../../../src/resources/framework/fact-query.ts";
 import type { Kind } from "../../../src/resources/framework/kind.ts";
@@ -33,7 +33,7 @@ import { kinds } from "../../../src/resources/index.ts";
 import { useDemoHost } from "../../../src/sdk/testing/demo-test-host.ts";
 import { createDriver, normalizeSettings } from "../../../src/sdk/testing/harness.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
-import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue, Unknown } from "../../../src/values/value.ts";
 import { contracts } from "../../contract/kinds.ts";

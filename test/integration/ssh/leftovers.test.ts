@@ -6,7 +6,7 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { parseMarks } from "../../../src/host/ssh/shell/operation-mark.ts";
+import { parseMarks } from "../../../src/host/ssh/shell/command-marker.ts";
 
 let host: DemoHost;
 const pools: SessionPool[] = [];

@@ -8,7 +8,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { inSubshell, prologue, requestLine } from "../../../src/host/ssh/shell/shell-lines.ts";
+import { inSubshell, prologue, requestLine } from "../../../src/host/ssh/shell/shell-command-lines.ts";
 
 const odd = {
   POSIXLY_CORRECT: "1",

@@ -7,10 +7,10 @@ import type { ServerOptions } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { createHttpBackend } from "../../../src/engine/state/backend/http-server.ts";
+import { createHttpBackend } from "../../../src/engine/state/backend/http-backend.ts";
 import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
 import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
-import { peekState } from "../../../src/engine/state/peek.ts";
+import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import { type HttpStateServer, startHttpStateServer } from "../../../src/engine/testing/http-state-server.ts";
 
 let folder: string;

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { computeCreationLockId, createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
+import { computeCreationLockId, createPgBackend } from "../../../src/engine/state/backend/pg-backend.ts";
 import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { BackendSettingValues } from "../../../src/engine/state/backend/settings.ts";
 import { openStore } from "../../../src/engine/state/open-store.ts";
-import { peekState } from "../../../src/engine/state/peek.ts";
+import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import type { StateBackend } from "../../../src/engine/state/state-backend.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import {

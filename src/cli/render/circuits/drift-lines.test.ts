@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { PropertyChange } from "../../../revision/decision.ts";
+import type { PropertyChange } from "../../../revision/plan-decision.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { boolValue, stringValue } from "../../../values/value.ts";
-import { lineText } from "../line.ts";
+import { lineText } from "../plan-line.ts";
 import { change } from "../testing/plan-builders.ts";
 import { renderDriftBody } from "./drift-lines.ts";
 

@@ -11,11 +11,11 @@ import { kinds } from "../../../resources/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
-import { fromPlain, type Plain } from "../../../values/plain.ts";
+import { fromPlain, type Plain } from "../../../values/plain-data.ts";
 import { type AttributeSchema, hideValues, isConfigurable } from "../../../values/schema/schema.ts";
 import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { createDriftListing } from "../drift.ts";
-import { lineText } from "../line.ts";
+import { lineText } from "../plan-line.ts";
 import { change, object } from "../testing/plan-builders.ts";
 import { createPlanListing, type InstanceDescription } from "./row-grouping.ts";
 

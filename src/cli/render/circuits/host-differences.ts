@@ -8,7 +8,7 @@ import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
-import { line, type PlanOutputLine } from "../line.ts";
+import { line, type PlanOutputLine } from "../plan-line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { toRedactedObject } from "./object-title.ts";

@@ -6,10 +6,10 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
-import type { PlainObject } from "../../../values/plain.ts";
-import { toPlain } from "../../../values/plain.ts";
+import { isEntries } from "../../../values/nested-values.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
+import { toPlain } from "../../../values/plain-data.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
-import { isEntries } from "../../../values/walk.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
 /** Returns a one-line title for the object that a change affects. The title never contains sensitive values. */

@@ -4,9 +4,9 @@
  * state.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
+import { getPath, isElements, isEntries } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import { getPath, isElements, isEntries } from "../../../values/walk.ts";
 
 /**
  * Creates a lookup function that returns the addresses of the deleted steps that used to trigger a given resource, such

@@ -8,14 +8,14 @@ import { classifyEffect } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
-import type { PlanOutputLine } from "../line.ts";
-import { collectHosts, formatHostCount } from "../unread-hosts.ts";
+import type { PlanOutputLine } from "../plan-line.ts";
+import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { type InstanceDisplayStatus, stateAppearances } from "./display-states.ts";
 import { remainingSideEffects } from "./host-differences.ts";
 import { objectTitle } from "./object-title.ts";
 import { createRemovedTriggerFinder } from "./removed-triggers.ts";
 import { type ActionVerbTense, describeRowAction } from "./row-action.ts";
-import { renderRowBody } from "./row-body.ts";
+import { renderRowBody } from "./row-diff-lines.ts";
 
 /** The information that a plan or report displays for one instance. */
 export interface InstanceDescription {

@@ -5,7 +5,7 @@
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, SelectionCoverage } from "../../../engine/index.ts";
 import { formatNameList } from "../change-description.ts";
-import { formatHostCount } from "../unread-hosts.ts";
+import { formatHostCount } from "../unrefreshed-hosts.ts";
 
 /**
  * Returns a sentence such as ` Selected 7 of 36 steps on 1 of 3 hosts.`, or an empty string if the run covers

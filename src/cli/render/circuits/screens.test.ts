@@ -19,9 +19,9 @@ import {
   tupleValue,
   unknownValue,
 } from "../../../values/value.ts";
-import { lineText } from "../line.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { renderPlan } from "../plan.ts";
+import { lineText } from "../plan-line.ts";
 import { planReport } from "../report.ts";
 import { type ChangeOptions, change, object, plan } from "../testing/plan-builders.ts";
 import { settingLines } from "./setting-lines.ts";

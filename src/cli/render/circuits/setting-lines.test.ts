@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stringValue } from "../../../values/value.ts";
-import { lineText } from "../line.ts";
+import { lineText } from "../plan-line.ts";
 import { settingLines } from "./setting-lines.ts";
 
 test.each([

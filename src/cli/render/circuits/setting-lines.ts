@@ -3,9 +3,9 @@
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
-import { isElements } from "../../../values/walk.ts";
-import { isHiddenLine, line, type PlanOutputLine } from "../line.ts";
+import { isHiddenLine, line, type PlanOutputLine } from "../plan-line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";

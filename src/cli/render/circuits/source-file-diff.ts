@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
-import { line, type PlanOutputLine } from "../line.ts";
+import { line, type PlanOutputLine } from "../plan-line.ts";
 import { getEntries } from "../value-lines.ts";
 import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
 import { nullToUndefined, renderTextChange } from "./setting-lines.ts";

@@ -7,7 +7,7 @@ import type { Colors } from "picocolors/types";
 import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
-import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unread-hosts.ts";
+import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import type { ChangeResult } from "./apply-results.ts";
 import { plannedLabel, stateAppearances } from "./display-states.ts";
 import { describeCoverage } from "./run-scope.ts";

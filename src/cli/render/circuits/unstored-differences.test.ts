@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import { boolValue } from "../../../values/value.ts";
-import { lineText } from "../line.ts";
+import { lineText } from "../plan-line.ts";
 import { change, nullObject } from "../testing/plan-builders.ts";
 import { createPlanListing } from "./row-grouping.ts";
 

@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import { line, type PlanOutputLine } from "../line.ts";
+import { line, type PlanOutputLine } from "../plan-line.ts";
 import { getEntries } from "../value-lines.ts";
 
 export const isHash = (value: Value | undefined): boolean =>

@@ -19,7 +19,7 @@ import {
   type InstanceChangeList,
   type InstanceDescription,
 } from "../circuits/row-grouping.ts";
-import { lineText } from "../line.ts";
+import { lineText } from "../plan-line.ts";
 
 export interface HtmlReportData {
   readonly states: readonly (StatusAppearance & { readonly name: string })[];

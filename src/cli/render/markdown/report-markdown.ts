@@ -15,9 +15,9 @@ import {
   type RowDiffVariant,
   type StepRow,
 } from "../circuits/row-grouping.ts";
-import { lineText, type PlanOutputLine } from "../line.ts";
+import { lineText, type PlanOutputLine } from "../plan-line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
-import { collectHosts, formatHostCount } from "../unread-hosts.ts";
+import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 
 /** The maximum size of the whole comment, in bytes. */
 const maxCommentBytes = 60_000;

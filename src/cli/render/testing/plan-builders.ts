@@ -1,6 +1,6 @@
 /** @module Builds plans and planned changes for tests. */
 import type { Plan, PlannedChange } from "../../../engine/plan.ts";
-import type { Decision } from "../../../revision/decision.ts";
+import type { Decision } from "../../../revision/plan-decision.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 

@@ -4,9 +4,9 @@
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { unpack } from "../../../values/packed-value.ts";
-import { isWhollyKnown } from "../../../values/walk.ts";
-import type { LoadedResource } from "../../evaluate/load.ts";
+import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { StepBatchTask, TaskGraphInput } from "../apply-task.ts";
 

@@ -3,15 +3,15 @@ import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { isEntries } from "../../../values/nested-values.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { isMarked, objectValue, unknownValue, type Value } from "../../../values/value.ts";
-import { isEntries } from "../../../values/walk.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { createScopeFactory, type ScopeFactory } from "../names/scope-factory.ts";
-import type { DiagnosticCollector } from "../problems.ts";
 import { unknownResources } from "../resources/resource-values.ts";
-import { anyTypeConstraint } from "../variables/constraint.ts";
+import { anyTypeConstraint } from "../variables/type-constraint.ts";
 import { checkHosts, type HostValidationResult } from "./host-values.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { splitPatterns, validateLimit } from "../../select/names.ts";
+import { splitPatterns, validateLimit } from "../../select/selection-options.ts";
 import { isHostSelected, matchesGlob, matchesHost, patternSyntaxHint } from "./host-pattern.ts";
 
 test.each([

@@ -5,7 +5,7 @@
 
 import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import {
   checkHost,
@@ -19,11 +19,12 @@ import {
 } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark, unmark, unmarkDeep } from "../../../values/marks.ts";
+import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
-import { toPlain } from "../../../values/plain.ts";
+import { toPlain } from "../../../values/plain-data.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -31,8 +32,7 @@ import {
   showValues,
 } from "../../../values/schema/schema.ts";
 import { isMarked, isNull, type Value } from "../../../values/value.ts";
-import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/walk.ts";
-import { createHostRanges, type HostSourceRanges } from "./host-ranges.ts";
+import { createHostRanges, type HostSourceRanges } from "./host-source-ranges.ts";
 
 export interface HostValidationInput {
   /** The circuit's `hosts` expression, as the user wrote it. */

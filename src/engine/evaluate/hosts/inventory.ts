@@ -4,12 +4,12 @@
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
+import { isElements, isEntries, isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
-import { isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
-import type { LoadedConfiguration } from "../load.ts";
+import type { LoadedConfiguration } from "../load-configuration.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
+import { circuitNames } from "../resources/instance-identity.ts";
 import { unknownResources } from "../resources/resource-values.ts";
-import { circuitNames } from "../resources/subject.ts";
 
 /**
  * Maps each host of a circuit to its groups. The map is undefined if the hosts are unknown, and an entry is undefined

@@ -1,14 +1,14 @@
 /** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
 import { hostsLocalName, inheritedHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
-import { isEntries } from "../../../values/walk.ts";
-import type { LoadedResource } from "../load.ts";
-import { circuitNames } from "../resources/subject.ts";
+import { isEntries } from "../../../values/nested-values.ts";
+import type { LoadedResource } from "../load-configuration.ts";
+import { circuitNames } from "../resources/instance-identity.ts";
 
 /**
  * Returns errors if `run_on` cannot be evaluated or names a host that the circuit does not have. Unknown values and

@@ -4,7 +4,7 @@
  */
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { HclBody } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
 
 /**
  * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls.

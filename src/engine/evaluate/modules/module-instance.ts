@@ -6,9 +6,13 @@ import { join } from "node:path";
 import type { Configuration, ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, inModule, withKey } from "../../../values/address.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import { type InstanceBindings, unknownBindings } from "../names/instance-bindings.ts";
-import type { DiagnosticCollector } from "../problems.ts";
-import { getInstanceBindings, type InstanceExpansion, listInstanceKeys } from "../resources/expansion.ts";
+import {
+  getInstanceBindings,
+  type InstanceExpansion,
+  listInstanceKeys,
+} from "../resources/instance-expansion.ts";
 
 /** The root module, or one instance of a child module. */
 export interface ModuleInstance {

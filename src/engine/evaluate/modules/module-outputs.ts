@@ -6,15 +6,15 @@ import { containsMark, withMark } from "../../../values/marks.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { toDirectLookups } from "../hosts/direct-lookups.ts";
+import { toDirectLookups } from "../hosts/optimize-step-references.ts";
 import { evaluateInModule, type NamedValueResolver } from "../names/named-values.ts";
 import { undeclaredReferenceError, unknownInstanceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
-import { hasKey } from "../resources/expansion.ts";
+import { hasKey } from "../resources/instance-expansion.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
-import { ephemeralOutputError } from "../variables/ephemeral.ts";
-import { evaluateMapEntry } from "./map-entry.ts";
+import { ephemeralOutputError } from "../variables/ephemeral-values.ts";
+import { evaluateMapEntry } from "./evaluate-map-entry.ts";
 import type { ModuleInstance } from "./module-instance.ts";
 
 /** Resolves a `module.NAME` reference, including the instance key and output name if they follow it. */

@@ -6,7 +6,7 @@ import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
-import type { VariableTypeConstraint } from "../variables/constraint.ts";
+import type { VariableTypeConstraint } from "../variables/type-constraint.ts";
 
 /** The modules, variables and functions that expressions can use. They are the same in every phase of a run. */
 export interface EvaluationContext {

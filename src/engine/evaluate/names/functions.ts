@@ -4,9 +4,9 @@ import {
   callProviderFunction,
   type ProviderFunction,
   providerFunctions,
-} from "../../../host/inventory/functions.ts";
+} from "../../../host/inventory/provider-functions.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
-import { createFunctionTable } from "../../../lang/eval/functions/table.ts";
+import { createFunctionTable } from "../../../lang/eval/functions/function-table.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 

@@ -7,9 +7,9 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
-import { isWhollyKnown } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
 import type { CachedValue, EvaluationContext } from "./evaluation-context.ts";

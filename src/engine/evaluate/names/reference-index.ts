@@ -6,19 +6,19 @@
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
-import { sortTopologically } from "../../graph/order.ts";
-import { isDirectLookupRoot } from "../hosts/direct-lookups.ts";
+import { sortTopologically } from "../../graph/topological-sort.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
+import { isDirectLookupRoot } from "../hosts/optimize-step-references.ts";
 import {
   listCallers,
   type ModuleCallInstances,
   type ModuleInstance,
   moduleInstances,
 } from "../modules/module-instance.ts";
-import type { DiagnosticCollector } from "../problems.ts";
-import { hasKey } from "../resources/expansion.ts";
+import { hasKey } from "../resources/instance-expansion.ts";
 import { instanceKeyFromStep } from "./traversal.ts";
 
 /** Looks up the resources that expressions, locals, variables and outputs depend on. */

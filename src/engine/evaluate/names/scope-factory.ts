@@ -4,7 +4,7 @@
  */
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/direct-lookups.ts";
+import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/optimize-step-references.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";
 import { resolveData, resolveResource } from "../resources/resolve-resource.ts";

@@ -3,7 +3,7 @@
  * `conn3x_file.web__a[each.key].revision`.
  */
 
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 

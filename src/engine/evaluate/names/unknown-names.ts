@@ -9,8 +9,8 @@ import {
   type SkippedDeclarations,
 } from "../../../compiler/index.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
-import type { Block } from "../../../lang/hcl/tree.ts";
-import { invalidExpressionRoot } from "../../../lang/hcl/tree.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import { invalidExpressionRoot } from "../../../lang/hcl/syntax-tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue } from "../../../values/value.ts";

@@ -9,7 +9,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
@@ -21,7 +21,7 @@ import {
   schemaType,
 } from "../../../values/schema/schema.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
-import { ephemeralValueError } from "../variables/ephemeral.ts";
+import { ephemeralValueError } from "../variables/ephemeral-values.ts";
 import {
   type AttributeEvaluator,
   type BlockDecoderFactory,

@@ -7,7 +7,7 @@ import type { CustomCondition } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { literalPath } from "../names/traversal.ts";

@@ -3,18 +3,18 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block } from "../../../lang/hcl/tree.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { markedStrings, registerSensitiveSettings } from "../../../values/secrets/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
-import type { DiagnosticCollector } from "../problems.ts";
-import { withoutSecrets } from "../without-secrets.ts";
+import { withoutSecrets } from "../redact-diagnostics.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
 import { unknownResources } from "./resource-values.ts";
-import { settingRange } from "./setting-range.ts";
+import { settingRange } from "./setting-source-range.ts";
 
 /** The meta-arguments of a provider block, which the engine does not pass to the provider. */
 const metaArguments = new Set(["alias", "version"]);

@@ -4,7 +4,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { withMark } from "../../../values/marks.ts";
-import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
+import { fromPlain, type Plain, toPlain } from "../../../values/plain-data.ts";
 import { type BlockSchema, string } from "../../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../../../values/value.ts";

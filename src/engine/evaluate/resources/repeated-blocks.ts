@@ -11,7 +11,7 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { listCollectionItems } from "../../../lang/eval/for-expression.ts";
 import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Block, Expression, ForExpression, HclBody } from "../../../lang/hcl/tree.ts";
+import type { Block, Expression, ForExpression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { withMarks } from "../../../values/marks.ts";
 import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
 import { objectValue, unknownValue, type Value, type ValueMark } from "../../../values/value.ts";

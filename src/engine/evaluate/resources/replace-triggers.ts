@@ -5,7 +5,7 @@
 
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { literalSteps, type TraversalStep, toTraversal } from "../names/traversal.ts";
 

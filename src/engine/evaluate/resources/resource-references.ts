@@ -1,6 +1,6 @@
 /** @module Finds the resources that a resource refers to, and classifies the references by purpose. */
 import { collectBodyExpressions, type Resource } from "../../../compiler/index.ts";
-import type { HclBody } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceDependencyLookup } from "../names/reference-index.ts";

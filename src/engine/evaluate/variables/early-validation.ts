@@ -1,9 +1,10 @@
 /** @module Validates the values of input variables before any host is contacted. */
+
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { createScopeFactory } from "../names/scope-factory.ts";
-import type { DiagnosticCollector } from "../problems.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { formatInputLocation, type VariableInput } from "./input-value.ts";
 import { checkVariable } from "./variables.ts";

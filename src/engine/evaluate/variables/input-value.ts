@@ -10,11 +10,11 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { findReferences } from "../../../lang/eval/references.ts";
 import { createScope } from "../../../lang/eval/scope.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { Path } from "../../../values/path.ts";
 import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
-import type { DiagnosticCollector } from "../problems.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 
 /** An evaluated value for an input variable, with its origin. */
 export interface EvaluatedVariableInput {

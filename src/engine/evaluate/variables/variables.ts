@@ -5,21 +5,20 @@
 
 import type { VariableBlock } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { Expression } from "../../../lang/hcl/tree.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsAnyMark, containsMark, withMarks } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
-import type { DiagnosticCollector } from "../problems.ts";
-import { anyTypeConstraint, readConstraint, type VariableTypeConstraint } from "./constraint.ts";
-import { ephemeralValueError } from "./ephemeral.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
+import { ephemeralValueError } from "./ephemeral-values.ts";
 import {
   type EvaluatedVariableInput,
   findSubexpression,
@@ -27,6 +26,7 @@ import {
   readInput,
   type VariableInput,
 } from "./input-value.ts";
+import { anyTypeConstraint, readConstraint, type VariableTypeConstraint } from "./type-constraint.ts";
 
 export interface VariableEvaluationOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;

@@ -3,7 +3,7 @@ import type { Provider } from "../../../core/provider.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Event } from "../../event.ts";
-import { createProviderLog } from "../provider/provider-log.ts";
+import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import { annotateApplyEvents } from "./annotate-apply-events.ts";
 

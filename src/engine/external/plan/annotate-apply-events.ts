@@ -4,13 +4,13 @@
  */
 
 import { unmarkDeep } from "../../../values/marks.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { nullValue } from "../../../values/value.ts";
-import { getPath } from "../../../values/walk.ts";
 import type { Event, EventSink } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
-import { isConn3xType } from "./subjects.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { isConn3xType } from "./instance-identities.ts";
 
 /**
  * Wraps an event sink so that apply events include the `kept` and `runs` fields.

@@ -6,14 +6,14 @@ import { kinds } from "../../../resources/index.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { at, formatPath } from "../../../values/path.ts";
-import { toPlain } from "../../../values/plain.ts";
+import { toPlain } from "../../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { createProviderLog } from "../provider/provider-log.ts";
+import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { capturedEngines, capturedPlan } from "../testing/captured-output.ts";
 import { buildPlan } from "./build-plan.ts";
-import { loadKnownConfiguration } from "./known-configuration.ts";
-import { createSubjectResolver } from "./subjects.ts";
+import { createSubjectResolver } from "./instance-identities.ts";
+import { loadKnownConfiguration } from "./static-configuration.ts";
 
 const restart = 'conn3x_command_action.web__restart["web1"]';
 const keptDirectory = 'conn3x_directory.web__kept["web1"]';

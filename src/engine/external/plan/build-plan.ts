@@ -6,7 +6,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import type { Decision, PropertyChange, Reason } from "../../../revision/decision.ts";
+import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { typeFromJson } from "../../../values/json/json.ts";
@@ -20,35 +20,35 @@ import {
   textAt,
 } from "../../../values/json/json-tree.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at, isWithinPath } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../../values/schema/sensitive-paths.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import { getPath } from "../../../values/walk.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { sortTopologically } from "../../graph/order.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { sortTopologically } from "../../graph/topological-sort.ts";
 import {
   decodePlanValue,
   listModuleResources,
   type PlanValueTrees,
   unknownSchema,
 } from "../../json/plan-values.ts";
-import { previousEndpoint } from "../../plan/stored/moved-host.ts";
+import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
 import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
-import { explainChange, noChangeDecision, type PlannedAction } from "./decision.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { explainChange, noChangeDecision, type PlannedAction } from "./change-reasons.ts";
 import { type ResourcesInDependencyOrder, withDependencies } from "./dependencies.ts";
+import { getResourceAddress, type InstanceIdentityResolver, isConn3xType } from "./instance-identities.ts";
 import {
   readChecks,
   readDeferredReads,
   readPlanTime,
   readPriorInstances,
   readVariables,
-} from "./plan-fields.ts";
+} from "./plan-metadata.ts";
 import { isForgotten, readActions, toPlannedAction } from "./planned-action.ts";
-import { getResourceAddress, type InstanceIdentityResolver, isConn3xType } from "./subjects.ts";
 
 /** The configuration and provider data that are needed to interpret an engine's JSON plan. */
 export interface PlanConversionInput {

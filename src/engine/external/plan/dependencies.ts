@@ -5,7 +5,7 @@
 
 import { type InstanceReferences, isChanging, withCauses } from "../../../revision/dependency-causes.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "./subjects.ts";
+import { getResourceAddress } from "./instance-identities.ts";
 
 /** The configured resources, keyed by address and sorted so that dependencies come first. */
 export interface ResourcesInDependencyOrder {

@@ -5,8 +5,8 @@
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { RunFilterOptions } from "../../select/names.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { RunFilterOptions } from "../../select/selection-options.ts";
 import type { EngineCommandRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 

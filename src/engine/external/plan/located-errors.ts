@@ -8,7 +8,7 @@ import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
 import { isSameError } from "./same-error.ts";

@@ -6,10 +6,10 @@ import { findConflicts, type PlannedInstance, providerSchema } from "../../../co
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { PlannedChange } from "../../plan.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
-import { getResourceAddress } from "./subjects.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { getResourceAddress } from "./instance-identities.ts";
 
 /** Returns one error for each object or path that several instances configure in conflicting ways. */
 export const findPlanConflicts = (

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../values/json/json-tree.ts";
 import { objectAt } from "../../../values/json/json-tree.ts";
-import type { PlannedAction } from "./decision.ts";
-import { joinActions } from "./plan-fields.ts";
+import type { PlannedAction } from "./change-reasons.ts";
+import { joinActions } from "./plan-metadata.ts";
 
 export const readActions = (change: Json): string => joinActions(objectAt(change, "change"));
 

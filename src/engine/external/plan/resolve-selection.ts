@@ -7,8 +7,8 @@ import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
 import type { Plan } from "../../plan.ts";
-import { isSelective, type RunFilterOptions } from "../../select/names.ts";
-import type { EngineSession } from "../program/session.ts";
+import { isSelective, type RunFilterOptions } from "../../select/selection-options.ts";
+import type { EngineSession } from "../program/engine-session.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -16,10 +16,10 @@ import {
   readPlanJson,
   runEnginePlan,
 } from "../run/plan-and-apply.ts";
-import { noChangeDecision } from "./decision.ts";
+import { noChangeDecision } from "./change-reasons.ts";
 import { loadEngineInventory } from "./engine-inventory.ts";
-import type { StaticallyKnownConfiguration } from "./known-configuration.ts";
-import { createSubjectResolver } from "./subjects.ts";
+import { createSubjectResolver } from "./instance-identities.ts";
+import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 import { buildTargets, type TargetAddresses } from "./targets.ts";
 
 /** The user's selection, resolved against the instances in the configuration and the state. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { fromPlain } from "../../../values/plain.ts";
+import { fromPlain } from "../../../values/plain-data.ts";
 import { listOf, objectOf, stringType } from "../../../values/type.ts";
 import { nullValue, Unknown } from "../../../values/value.ts";
 import { createSecretObjects } from "./secret-objects.ts";

@@ -2,10 +2,11 @@
  * @module Tracks which objects contain sensitive values. Only the engine's plan has this information. Provider calls do
  * not identify their instance, so objects are matched by value.
  */
+
+import { getPath, isElements, isEntries, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
-import { getPath, isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
 
 /** A set of objects that contain sensitive values. */
 export interface SecretObjects {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { providerSchema } from "../../../core/create-provider.ts";
-import type { InstancePlanAction } from "../../../revision/decision.ts";
-import { fromPlain } from "../../../values/plain.ts";
+import type { InstancePlanAction } from "../../../revision/plan-decision.ts";
+import { fromPlain } from "../../../values/plain-data.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { createProviderLog } from "../provider/provider-log.ts";
+import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import { keepSharedObjects } from "./shared-objects.ts";
 

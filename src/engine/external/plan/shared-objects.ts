@@ -13,7 +13,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/retained-object-warnings.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 
 /**
  * Finds planned deletions of host objects that another resource instance still manages. Marks them as kept in the plan,

@@ -3,10 +3,10 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan } from "../../plan.ts";
-import { isSelective, type RunFilterOptions } from "../../select/names.ts";
+import { isSelective, type RunFilterOptions } from "../../select/selection-options.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { loadKnownConfiguration } from "./known-configuration.ts";
-import { createSubjectResolver } from "./subjects.ts";
+import { createSubjectResolver } from "./instance-identities.ts";
+import { loadKnownConfiguration } from "./static-configuration.ts";
 import { buildTargets, checkPlanWithinSelection } from "./targets.ts";
 
 const configuration = parseTestConfiguration(`

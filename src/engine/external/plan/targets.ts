@@ -13,18 +13,22 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
 import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { Plan, PlannedChange, SelectionCoverage } from "../../plan.ts";
-import type { StoredResources } from "../../select/candidates.ts";
+import type { StoredResources } from "../../select/selectable-resources.ts";
+import { createSelection } from "../../select/selection.ts";
 import {
   isSelective,
   mayLeaveGaps,
   type RunFilterOptions,
   selectsIndividualSteps,
-} from "../../select/names.ts";
-import { createSelection } from "../../select/selection.ts";
-import { getResourceAddress, type InstanceIdentityResolver, parseAddressParts } from "./subjects.ts";
+} from "../../select/selection-options.ts";
+import {
+  getResourceAddress,
+  type InstanceIdentityResolver,
+  parseAddressParts,
+} from "./instance-identities.ts";
 
 export interface TargetResolutionOptions {
   readonly configured: LoadedConfiguration;

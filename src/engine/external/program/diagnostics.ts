@@ -9,9 +9,13 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { at } from "../../../values/path.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import { settingRange } from "../../evaluate/resources/setting-range.ts";
-import { instanceLocation } from "../../plan/instance-reporter.ts";
-import { getResourceAddress, type InstanceIdentityResolver, parseAddressParts } from "../plan/subjects.ts";
+import { settingRange } from "../../evaluate/resources/setting-source-range.ts";
+import { instanceLocation } from "../../plan/instance-diagnostics.ts";
+import {
+  getResourceAddress,
+  type InstanceIdentityResolver,
+  parseAddressParts,
+} from "../plan/instance-identities.ts";
 import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.ts";
 import { normaliseEngineMessage } from "./stderr-parser.ts";
 

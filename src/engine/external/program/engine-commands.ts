@@ -2,18 +2,23 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
-import { createSubjectResolver } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/instance-identities.ts";
 import { mergeJournal } from "../state/external-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
+import type { EngineProgram } from "./engine-executable.ts";
 import { parseJsonOutput } from "./engine-process.ts";
-import { createPrepareStep, initialise, needsInitialising, writeCompiledFiles } from "./prepare.ts";
-import type { EngineProgram } from "./program.ts";
 import {
   type EngineSession,
   type EngineSessionOptions,
   type EngineSessionSetup,
   openSession,
-} from "./session.ts";
+} from "./engine-session.ts";
+import {
+  createPrepareStep,
+  initialise,
+  needsInitialising,
+  writeCompiledFiles,
+} from "./prepare-working-directory.ts";
 import { parseEngineErrors } from "./stderr-parser.ts";
 
 /**

@@ -11,7 +11,7 @@ import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { type JsonSelection, parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
-import type { EngineProgram } from "./program.ts";
+import type { EngineProgram } from "./engine-executable.ts";
 
 export interface EngineCommand {
   readonly program: EngineProgram;

@@ -2,13 +2,13 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
-import { createSubjectResolver } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/instance-identities.ts";
 import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.ts";
 import { createJsonOutputParser, type JsonOutputParser } from "../run/json-output-parser.ts";
-import { rescueState } from "../run/rescued-state.ts";
+import { rescueState } from "../run/recover-unsaved-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
+import { type EngineProgram, engineEnvironment, queryEnvironment } from "./engine-executable.ts";
 import { type ProcessResult, runEngine } from "./engine-process.ts";
-import { type EngineProgram, engineEnvironment, queryEnvironment } from "./program.ts";
 import { stripErrorFormatting } from "./stderr-parser.ts";
 
 /** Runs the engine commands that belong to one Conn3x command. */

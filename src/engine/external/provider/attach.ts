@@ -19,7 +19,7 @@ import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
 import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
-import { createProviderLog, type ProviderSideChannel } from "./provider-log.ts";
+import { createProviderLog, type ProviderSideChannel } from "./provider-side-channel.ts";
 
 /** The Conn3x provider that this process serves to an external engine. */
 export interface AttachedProvider {

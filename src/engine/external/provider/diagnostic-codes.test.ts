@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { toWireDiagnostics } from "../../../../provider/wire/diagnostics.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { createSubjectResolver } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/instance-identities.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
 import { recordDiagnosticCodes } from "./diagnostic-codes.ts";
 

@@ -7,9 +7,9 @@
  * request needs current data.
  */
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
-import { getPath } from "../../../values/walk.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { ConfiguredLoginOverride, RefreshLoginResolverFactory } from "../state/stored-logins.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { containsMark, unmarkDeep } from "../../../values/marks.ts";
-import { toPlain } from "../../../values/plain.ts";
+import { toPlain } from "../../../values/plain-data.ts";
 import type { Event } from "../../event.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
-import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import {
   type CapturedEngine,
   capturedApply,

@@ -3,15 +3,15 @@
  * applied.
  */
 
-import { withLateReads } from "../../apply/late-reads.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
+import { withLateReads } from "../../apply/retry-failed-reads.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { withoutReads } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
-import type { EngineSession } from "../program/session.ts";
+import type { EngineSession } from "../program/engine-session.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,

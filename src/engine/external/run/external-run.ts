@@ -6,19 +6,18 @@
 import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
-import { checkMissingHosts } from "../../plan/stored/deletes.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
+import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { PlanApplyRun } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
 import { loadEngineInventory } from "../plan/engine-inventory.ts";
-import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/known-configuration.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import {
@@ -28,12 +27,13 @@ import {
   resolveSelection,
 } from "../plan/resolve-selection.ts";
 import { keepSharedObjects } from "../plan/shared-objects.ts";
+import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
-import { createPrepareStep } from "../program/prepare.ts";
-import { type EngineSession, openSession } from "../program/session.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
-import { handleGoneHosts } from "../state/gone-hosts.ts";
+import { type EngineSession, openSession } from "../program/engine-session.ts";
+import { createPrepareStep } from "../program/prepare-working-directory.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createImportSource, type ImportLoginInput } from "../state/import-logins.ts";
+import { handleGoneHosts } from "../state/removed-hosts.ts";
 import { createReadLoginResolver } from "../state/stored-logins.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Event } from "../../event.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { createSubjectResolver } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/instance-identities.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
 import { createJsonOutputParser } from "./json-output-parser.ts";
 

@@ -7,9 +7,9 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
 import { keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
-import type { InstanceIdentityResolver } from "../plan/subjects.ts";
+import type { InstanceIdentityResolver } from "../plan/instance-identities.ts";
 import type { JsonDiagnosticParser } from "../program/diagnostics.ts";
-import { stateDumpMessage } from "./rescued-state.ts";
+import { stateDumpMessage } from "./recover-unsaved-state.ts";
 
 /** A parser for an engine's JSON output, together with the results that it has collected. */
 export interface JsonOutputParser {

@@ -11,20 +11,20 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
 import { hasUndeclaredSecrets } from "../../apply/apply-context.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import type { Plan, SelectionCoverage } from "../../plan.ts";
-import type { RunFilterOptions } from "../../select/names.ts";
+import type { RunFilterOptions } from "../../select/selection-options.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { selectPlanFields } from "../plan/plan-fields.ts";
-import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/subjects.ts";
+import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/instance-identities.ts";
+import { selectPlanFields } from "../plan/plan-metadata.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
+import type { EngineSessionOptions } from "../program/engine-session.ts";
 import type { EngineCommandRunner, StreamedCommandResult } from "../program/program-runner.ts";
-import type { EngineSessionOptions } from "../program/session.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
-import type { ProviderSideChannel } from "../provider/provider-log.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createStoredLoginResolver, type StoredLoginResolver } from "../state/stored-logins.ts";
 
 /** The options for one invocation of the engine's `plan`. */

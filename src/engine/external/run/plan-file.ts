@@ -8,7 +8,7 @@ import { systemErrorSentence, systemErrorText } from "../../../diagnostics/syste
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import type { Plan } from "../../plan.ts";
-import type { SavedSideChannelData } from "../provider/provider-log.ts";
+import type { SavedSideChannelData } from "../provider/provider-side-channel.ts";
 import type { PlanMetadata } from "./plan-and-apply.ts";
 import { isZip, readZipEntry, withZipEntry } from "./zip.ts";
 

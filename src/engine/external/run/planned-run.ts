@@ -3,14 +3,14 @@
  * plan.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { withLateReads } from "../../apply/late-reads.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { withLateReads } from "../../apply/retry-failed-reads.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import type { PlanApplyRun } from "../../run.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
-import type { EngineSession } from "../program/session.ts";
+import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
 import { type ExternalRunOptions, runEngineApply } from "./plan-and-apply.ts";
 

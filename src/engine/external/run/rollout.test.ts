@@ -4,7 +4,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import {
   checkAgainstApprovedPlan,

@@ -9,12 +9,12 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
-import { instanceLocation } from "../../plan/instance-reporter.ts";
+import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A part of a plan that is applied with a single invocation of the engine. */

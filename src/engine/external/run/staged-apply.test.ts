@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { InstancePlanAction } from "../../../revision/decision.ts";
+import type { InstancePlanAction } from "../../../revision/plan-decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { StreamedCommandResult } from "../program/program-runner.ts";

@@ -3,7 +3,7 @@ import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { getResourceAddress } from "../plan/subjects.ts";
+import { getResourceAddress } from "../plan/instance-identities.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
 import type { StreamedCommandResult } from "../program/program-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";

@@ -2,12 +2,12 @@
 
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import type { PlanApplyRun } from "../../run.ts";
-import { stalePlanError } from "../../saved/recording.ts";
+import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
 import { keepSharedObjects } from "../plan/shared-objects.ts";
-import { openSession } from "../program/session.ts";
-import { createProviderLog } from "../provider/provider-log.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
+import { openSession } from "../program/engine-session.ts";
+import { createProviderLog } from "../provider/provider-side-channel.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,

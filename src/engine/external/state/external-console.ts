@@ -2,8 +2,8 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
-import { createPrepareStep } from "../program/prepare.ts";
-import { type EngineSessionOptions, openSession } from "../program/session.ts";
+import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
+import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
 export interface ExternalConsoleOptions extends EngineSessionOptions, Omit<RunSettings, "parallelism"> {

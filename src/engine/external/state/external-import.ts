@@ -4,17 +4,17 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
-import { isConn3xType } from "../plan/subjects.ts";
+import { isConn3xType } from "../plan/instance-identities.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { commandFailureErrors } from "../program/engine-commands.ts";
-import { createPrepareStep } from "../program/prepare.ts";
-import type { EngineProgram } from "../program/program.ts";
-import { type EngineSessionOptions, openSession } from "../program/session.ts";
-import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
+import type { EngineProgram } from "../program/engine-executable.ts";
+import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
+import { createPrepareStep } from "../program/prepare-working-directory.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 import { createImportSource } from "./import-logins.ts";
 

@@ -9,12 +9,12 @@ import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { resolveConfiguredBackend } from "../../state/backend/configured-backend.ts";
 import { fileBackend } from "../../state/file-backend.ts";
 import { openStore } from "../../state/open-store.ts";
-import type { UnlockedStateReadResult } from "../../state/peek.ts";
 import { readState } from "../../state/read-state.ts";
+import type { UnlockedStateReadResult } from "../../state/read-without-lock.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { readTextIfExists } from "../../state/state-file-text.ts";
+import { type EngineProgram, findProgram, queryEnvironment } from "../program/engine-executable.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
-import { type EngineProgram, findProgram, queryEnvironment } from "../program/program.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 
 export interface EngineStateSource {

@@ -4,12 +4,12 @@ import { createProvider } from "../../../core/create-provider.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { createSessionPool } from "../../../host/ssh/session-pool.ts";
 import { kinds } from "../../../resources/index.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { objectValue, stringValue, type Value } from "../../../values/value.ts";
-import { getPath } from "../../../values/walk.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { createImportSource, withImportLogins } from "./import-logins.ts";
 
 const text = `

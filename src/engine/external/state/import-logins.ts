@@ -4,7 +4,7 @@
  */
 import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
 import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 

@@ -7,7 +7,7 @@ import { jsonText } from "../../../values/json/json.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
-import { isConn3xType } from "../plan/subjects.ts";
+import { isConn3xType } from "../plan/instance-identities.ts";
 
 /** A Conn3x instance in an external engine's state, with the fields that are needed to read it from its host. */
 export interface EngineStateInstance {

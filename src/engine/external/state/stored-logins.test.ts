@@ -4,11 +4,11 @@ import { compileFiles } from "../../../compiler/testing/compile-files.ts";
 import { providerSchema } from "../../../core/create-provider.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { kinds } from "../../../resources/index.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../values/plain-data.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
-import { getPath } from "../../../values/walk.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import type { EngineStateInstance } from "./state-instances.ts";
 import { createReadLoginResolver } from "./stored-logins.ts";
 

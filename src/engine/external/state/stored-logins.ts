@@ -11,16 +11,16 @@ import {
   resourceAddress,
   splitResourceAddress,
 } from "../../../values/address.ts";
-import { valuesEqual } from "../../../values/equal.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
-import { getPath } from "../../../values/walk.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { DiagnosticCollector } from "../../evaluate/problems.ts";
-import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
+import { valuesEqual } from "../../../values/value-equality.ts";
+import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
 import { createLoginLookup } from "../../plan/logins.ts";
 import { createValueInterner, loginKey } from "../../plan/objects/value-interner.ts";
-import { hostAddressChangedWarning, previousEndpoint } from "../../plan/stored/moved-host.ts";
+import { hostAddressChangedWarning, previousEndpoint } from "../../plan/stored/host-address-changes.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "../../plan/stored/moves.ts";
 import { emptyStateFile, MutableState } from "../../state/state.ts";
 import type { EngineStateInstance } from "./state-instances.ts";

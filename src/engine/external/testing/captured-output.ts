@@ -18,12 +18,12 @@ import { parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { loadKnownConfiguration } from "../plan/known-configuration.ts";
-import { selectPlanFields } from "../plan/plan-fields.ts";
-import { createSubjectResolver } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/instance-identities.ts";
+import { selectPlanFields } from "../plan/plan-metadata.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
 import type { StreamedCommandResult } from "../program/program-runner.ts";
-import { createProviderLog, type ProviderSideChannel } from "../provider/provider-log.ts";
+import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createJsonOutputParser } from "../run/json-output-parser.ts";
 
 export const capturedEngines = ["tofu", "terraform"] as const;

@@ -2,7 +2,7 @@
  * @module Builds minimal plans and planned changes for tests.
  */
 
-import type { InstancePlanAction } from "../../../revision/decision.ts";
+import type { InstancePlanAction } from "../../../revision/plan-decision.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";

@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { inModule } from "../../../values/address.ts";
 import { isUnknown } from "../../../values/value.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionDiagnosticTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";

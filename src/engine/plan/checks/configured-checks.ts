@@ -3,7 +3,7 @@
  * evaluate.
  */
 import { inModule } from "../../../values/address.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { CheckableObject, CheckResult } from "../../state/check-results.ts";
 
 /** Returns every check block, variable, output and resource that has conditions, once per module instance. */

@@ -4,7 +4,7 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Value } from "../../../values/value.ts";
-import type { LoadedResource } from "../../evaluate/load.ts";
+import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";

@@ -1,7 +1,7 @@
 /** @module Evaluates the preconditions of outputs in all modules. An output whose precondition fails is not stored. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { inModule } from "../../../values/address.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionDiagnosticTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";

@@ -3,12 +3,16 @@
  * warnings, because the run has no changes to prevent.
  */
 import { isNull } from "../../../values/value.ts";
-import type { LoadedResource } from "../../evaluate/load.ts";
-import { ResourceValueStore } from "../../evaluate/names/phase-values.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedResource } from "../../evaluate/load-configuration.ts";
+import { ResourceValueStore } from "../../evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../../evaluate/problems.ts";
-import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
-import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
+import {
+  expandResource,
+  getInstanceBindings,
+  listInstanceKeys,
+} from "../../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { markedObject } from "../planned-instance.ts";
 import type { PlanningOptions } from "../planning-state.ts";

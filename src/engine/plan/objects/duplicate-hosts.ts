@@ -4,8 +4,8 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../../host/login/index.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
-import { getPath } from "../../../values/walk.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /**

@@ -5,13 +5,13 @@
 
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/decision.ts";
+import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { isIdentifier } from "../../../values/lexical-rules.ts";
 import { displayName } from "../../../values/step-name.ts";
-import { isIdentifier } from "../../../values/strings.ts";
 import { subjectFromAddress } from "../../step-address.ts";
-import { instanceLocation } from "../instance-reporter.ts";
+import { instanceLocation } from "../instance-diagnostics.ts";
 
 /**
  * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../../resources/index.ts";
-import { fromPlain, type PlainObject } from "../../../values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../values/plain-data.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import { findSharedObjects } from "./shared-objects.ts";

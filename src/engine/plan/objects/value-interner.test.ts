@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { isEntries } from "../../../values/nested-values.ts";
 import { stringType } from "../../../values/type.ts";
 import { boolValue, nullValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
-import { isEntries } from "../../../values/walk.ts";
 import { createValueInterner, internLogin } from "./value-interner.ts";
 
 const login = (user: string): Value => objectValue({ user: stringValue(user), agent: nullValue(stringType) });

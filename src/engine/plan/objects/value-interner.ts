@@ -2,9 +2,10 @@
  * @module Interns equal values to save memory. Every instance contains the login of its host, and a run can have
  * thousands of instances.
  */
-import { valuesEqual } from "../../../values/equal.ts";
+
+import { isEntries } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
-import { isEntries } from "../../../values/walk.ts";
+import { valuesEqual } from "../../../values/value-equality.ts";
 
 /**
  * Returns the value that was last seen under a key if it equals `value`, and `value` itself otherwise. The values must

@@ -5,7 +5,7 @@
 import { findRevertedSettings } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { applyIgnoreChanges } from "../ignored-changes.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";

@@ -4,13 +4,17 @@
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import { listCallers } from "../../evaluate/modules/module-instance.ts";
 import { type InstanceBindings, unknownBindings } from "../../evaluate/names/instance-bindings.ts";
-import { ResourceValueStore } from "../../evaluate/names/phase-values.ts";
+import { ResourceValueStore } from "../../evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
-import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/subject.ts";
+import {
+  expandResource,
+  getInstanceBindings,
+  listInstanceKeys,
+} from "../../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { Plan } from "../../plan.ts";
 
 export interface ConfiguredInstance {

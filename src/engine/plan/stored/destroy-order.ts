@@ -1,8 +1,8 @@
 /** @module Orders deletions in the reverse of the creation order. */
 
 import { groupBy } from "../../../values/group-by.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { type DependenciesByNode, sortTopologically } from "../../graph/order.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { type DependenciesByNode, sortTopologically } from "../../graph/topological-sort.ts";
 import { createDependencyResolver } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 

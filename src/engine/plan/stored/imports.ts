@@ -24,16 +24,20 @@ import {
 } from "../../../values/address.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import { containsAnyMark, containsMark } from "../../../values/marks.ts";
+import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
-import { getPath, isWhollyKnown } from "../../../values/walk.ts";
-import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { createScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import type { DiagnosticCollector } from "../../evaluate/problems.ts";
-import { expand, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
+import {
+  expand,
+  getInstanceBindings,
+  listInstanceKeys,
+} from "../../evaluate/resources/instance-expansion.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import { MutableState, type StateInstance } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";

@@ -4,12 +4,12 @@
  * one refresh.
  */
 import { getFields } from "../../../revision/proposed-object.ts";
-import { isSkippedByCondition } from "../../../revision/skip.ts";
+import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { nullValue } from "../../../values/value.ts";
-import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
-import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { markedObject } from "../planned-instance.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";

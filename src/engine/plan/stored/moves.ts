@@ -21,9 +21,9 @@ import {
   splitHostKey,
   splitResourceAddress,
 } from "../../../values/address.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import type { DiagnosticCollector } from "../../evaluate/problems.ts";
 import { MutableState, type StateResource } from "../../state/state.ts";
 
 /** The old and new address of a moved instance. */

@@ -2,14 +2,14 @@
 
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Reason } from "../../../revision/decision.ts";
+import type { Reason } from "../../../revision/plan-decision.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { nullValue } from "../../../values/value.ts";
-import type { LoadedResource } from "../../evaluate/load.ts";
-import type { DiagnosticCollector } from "../../evaluate/problems.ts";
-import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
-import { withoutSecrets } from "../../evaluate/without-secrets.ts";
-import { createInstanceReporter } from "../instance-reporter.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedResource } from "../../evaluate/load-configuration.ts";
+import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
+import { createInstanceReporter } from "../instance-diagnostics.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { RefreshedInstance } from "./refresh.ts";
 

@@ -1,8 +1,8 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { isNull } from "../../../values/value.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import { storableVariables } from "../../evaluate/variables/ephemeral.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { storableVariables } from "../../evaluate/variables/ephemeral-values.ts";
 import type { Plan } from "../../plan.ts";
 import { goneReason } from "../choose-action.ts";
 import { type PlannedInstance, toPlannedChange } from "../planned-instance.ts";

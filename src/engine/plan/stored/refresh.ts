@@ -9,27 +9,31 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
-import { valuesEqual } from "../../../values/equal.ts";
 import type { MarkedPath } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import type { LoadedConfiguration, LoadedResource, ResourceTypeInfo } from "../../evaluate/load.ts";
-import type { DiagnosticCollector } from "../../evaluate/problems.ts";
-import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/subject.ts";
-import { withoutSecrets } from "../../evaluate/without-secrets.ts";
+import { valuesEqual } from "../../../values/value-equality.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type {
+  LoadedConfiguration,
+  LoadedResource,
+  ResourceTypeInfo,
+} from "../../evaluate/load-configuration.ts";
+import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import { type EventSink, now } from "../../event.ts";
-import { getEventId } from "../../event-id.ts";
+import { getEventId } from "../../event-object-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
 import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
-import { instanceLocation } from "../instance-reporter.ts";
+import { instanceLocation } from "../instance-diagnostics.ts";
 import type { LoginLookup } from "../logins.ts";
 import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
+import { previousEndpoint } from "./host-address-changes.ts";
 import type { ImportTargetsByAddress } from "./imports.ts";
-import { previousEndpoint } from "./moved-host.ts";
 
 /** A stored instance together with the result of reading it from its host. */
 export interface RefreshedInstance {

@@ -1,10 +1,10 @@
 /**
  * @module Determines why an instance is deleted although its resource is still configured. Both engines use it.
  */
-import type { Reason } from "../../../revision/decision.ts";
+import type { Reason } from "../../../revision/plan-decision.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { InstanceIdentity } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 
 /**
  * Determines whether an instance is deleted because its host was removed from the circuit or because its `for_each` key

@@ -1,9 +1,9 @@
 /** @module The remote backend types that the embedded engine supports. */
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { createHttpBackend } from "./http-server.ts";
+import { createHttpBackend } from "./http-backend.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
-import { createPgBackend } from "./pg-server.ts";
+import { createPgBackend } from "./pg-backend.ts";
 import { parsePgSettings, pgSpec } from "./pg-settings.ts";
 import type { BackendSettingsSchema, BackendSettingValues } from "./settings.ts";
 

@@ -7,17 +7,17 @@ import { existsSync } from "node:fs";
 import type { BackendBlock, Configuration } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import {
   checkConfiguredPath,
   type FileAccessMode,
   isCheckoutUntrusted,
-} from "../../../platform/files/boundary.ts";
+} from "../../../platform/files/file-access-boundary.ts";
 import { defaultStatePath, fileBackend } from "../file-backend.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
 import { remoteBackends } from "./backends.ts";
-import { readRecord, type SavedBackendConfig } from "./record.ts";
+import { readRecord, type SavedBackendConfig } from "./saved-backend-config.ts";
 import {
   type BackendSettingsSchema,
   type BackendSettingValues,

@@ -12,9 +12,9 @@ import {
 } from "../../testing/store-instances.ts";
 import { pushState } from "../edit.ts";
 import { openStore } from "../open-store.ts";
-import { peekState } from "../peek.ts";
+import { peekState } from "../read-without-lock.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
-import { createHttpBackend } from "./http-server.ts";
+import { createHttpBackend } from "./http-backend.ts";
 import { parseHttpSettings } from "./http-settings.ts";
 import type { BackendSettingValues } from "./settings.ts";
 

@@ -14,7 +14,7 @@ import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { rm } from "../../../platform/files/write.ts";
 import { pushState } from "../edit.ts";
 import { defaultStatePath, fileBackend } from "../file-backend.ts";
-import { peekState } from "../peek.ts";
+import { peekState } from "../read-without-lock.ts";
 import type { StateFile } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { formatState } from "../write-state.ts";
@@ -26,7 +26,7 @@ import {
   detectBackendChange,
   readBackendDeclaration,
 } from "./configured-backend.ts";
-import { readRecord, type SavedBackendConfig, writeRecord } from "./record.ts";
+import { readRecord, type SavedBackendConfig, writeRecord } from "./saved-backend-config.ts";
 import {
   type BackendSettingsSchema,
   type BackendSettingValues,

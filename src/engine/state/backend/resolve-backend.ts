@@ -1,7 +1,7 @@
 /** @module Selects the backend that the embedded engine uses for a configuration. */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { fileBackend } from "../file-backend.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { isSupportedBackend } from "./backends.ts";

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { httpSpec, parseHttpSettings } from "./http-settings.ts";
+import { computeCreationLockId, fnv1 } from "./pg-backend.ts";
 import { parsePgConnection } from "./pg-connection.ts";
-import { computeCreationLockId, fnv1 } from "./pg-server.ts";
 import {
   type BackendSettingValues,
   parseStringSettings,

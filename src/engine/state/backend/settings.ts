@@ -6,17 +6,17 @@
 import type { BackendBlock } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { didYouMean } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
-import type { HclBody } from "../../../lang/hcl/tree.ts";
+import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { type Plain, toPlain } from "../../../values/plain.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
+import { type Plain, toPlain } from "../../../values/plain-data.ts";
 import type { Type } from "../../../values/type.ts";
 import { isNull, stringValue, type Value } from "../../../values/value.ts";
-import { isWhollyKnown } from "../../../values/walk.ts";
 
 export interface BackendSettingSpec {
   readonly type: Type;

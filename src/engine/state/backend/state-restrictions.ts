@@ -1,7 +1,7 @@
 /** @module Detects settings that prevent the embedded engine from reading or writing a state in any backend. */
 import { type Configuration, checkRequiredVersion, isOverride } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Block } from "../../../lang/hcl/tree.ts";
+import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 
 /**
  * Checks for state encryption, which is not implemented, and for a `required_version` that the embedded engine does not

@@ -27,7 +27,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { InstanceKey, ResourceName } from "../../../values/address.ts";
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
-import { StateError } from "../expect-json.ts";
+import { StateError } from "../json-type-checks.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { MutableState, StateInstance, StateOutput } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";

@@ -1,10 +1,10 @@
 /** @module Converts an Ansible inventory to a value for the `hosts` argument of a circuit. */
 
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
-import { connectionVariables } from "./connection.ts";
+import { connectionVariables } from "./connection-variables.ts";
 import type { HostOrGroup, InventoryVariablesByName } from "./inventory.ts";
 import { type InventoryFileOptions, InventoryFiles } from "./inventory-files.ts";
 import { vaultedProblem } from "./vault.ts";

@@ -1,5 +1,5 @@
 /** @module Models the hosts and groups of an Ansible inventory. The parsers add each file to a shared `Inventory`. */
-import type { Plain } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { expandHostPattern } from "./host-pattern.ts";
 

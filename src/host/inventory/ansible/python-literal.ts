@@ -2,8 +2,9 @@
  * @module Parses values in INI inventories. Ansible passes each value to Python's `ast.literal_eval`, and treats it as
  * a string if that fails.
  */
-import type { Plain } from "../../../values/plain.ts";
-import { hasRedundantZeros } from "../../../values/strings.ts";
+
+import { hasRedundantZeros } from "../../../values/lexical-rules.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 
 class InvalidLiteralError extends Error {}
 

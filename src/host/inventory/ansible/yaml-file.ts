@@ -6,8 +6,8 @@
  * "1342".
  */
 import type { Document, LineCounter, Scalar } from "yaml";
-import type { Plain } from "../../../values/plain.ts";
-import { hasRedundantZeros } from "../../../values/strings.ts";
+import { hasRedundantZeros } from "../../../values/lexical-rules.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import { type InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { hasJinja, type InventoryVariable, type InventoryVariablesByName } from "./inventory.ts";
 import { parseInteger } from "./python-literal.ts";

@@ -4,7 +4,7 @@
  */
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
-import { registerFragment } from "../shared-fragments.ts";
+import { registerFragment } from "../shared-script-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";

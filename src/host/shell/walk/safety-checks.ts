@@ -4,7 +4,7 @@
  */
 
 import { raw, type Script } from "../script.ts";
-import { registerFragment } from "../shared-fragments.ts";
+import { registerFragment } from "../shared-script-fragments.ts";
 import safetyChecksLibrary from "./safety-checks.sh";
 
 /**

@@ -6,14 +6,14 @@
 import { randomBytes } from "node:crypto";
 import { dirname } from "node:path";
 import { systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
-import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/boundary.ts";
+import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../read-local-file.ts";
 import { parseCertificateKeys } from "./certificate.ts";
 import type { KnownHostsEntry } from "./known-hosts.ts";
 import {

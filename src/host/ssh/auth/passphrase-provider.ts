@@ -1,7 +1,7 @@
 /** @module Prompts for the passphrases of private keys. Each key is prompted for once, even if many hosts use it. */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../read-local-file.ts";
 import { canAgentProvideKey } from "./agent-keys.ts";
 import { isMissingPassphraseError, parseKeyText } from "./private-key.ts";
 

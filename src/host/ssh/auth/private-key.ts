@@ -8,7 +8,7 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, UnusableKeyFileError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../read-local-file.ts";
 
 /** A decrypted private key and its description for messages. */
 export interface PrivateKey {

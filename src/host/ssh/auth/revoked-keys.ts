@@ -8,7 +8,7 @@ import { systemReason } from "../../../diagnostics/system-error.ts";
 import { isTypeOfKey } from "../../shell/ssh-keys.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../read-local-file.ts";
 import { toPlainKey } from "./certificate.ts";
 
 /** A revoked host key and the location of its revocation. */

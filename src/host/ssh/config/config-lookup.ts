@@ -1,10 +1,10 @@
 /** @module Looks up the `ssh_config` settings for one host like ssh(1) does: the first value of each keyword wins. */
 import { dirname, isAbsolute, join } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
+import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../read-local-file.ts";
 import { type ConfigLine, parseConfig, UnclosedQuoteError } from "./config-lines.ts";
 import { expandIncludePattern } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";

@@ -4,7 +4,7 @@
  */
 
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/boundary.ts";
+import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";

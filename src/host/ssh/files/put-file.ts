@@ -1,7 +1,7 @@
 /** @module Builds the scripts that upload whole files, and translates their failures into errors. */
 import { randomBytes } from "node:crypto";
-import { putNewScript } from "../../shell/put-new-script.ts";
-import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../shell/put-script.ts";
+import { putNewScript } from "../../shell/create-files-script.ts";
+import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../shell/put-file-script.ts";
 import type { Script } from "../../shell/script.ts";
 import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";

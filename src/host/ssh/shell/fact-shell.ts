@@ -12,7 +12,7 @@ import {
   withStarted,
 } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadTimeBudget } from "../read-budget.ts";
+import type { ReadTimeBudget } from "../read-time-budget.ts";
 import { type CommandResult, maxResponseBytes } from "../session.ts";
 import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";

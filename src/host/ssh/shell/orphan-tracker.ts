@@ -11,7 +11,7 @@ import {
   parseMarks,
   projectHash,
   type RunningCommandMarker,
-} from "./operation-mark.ts";
+} from "./command-marker.ts";
 
 export interface OrphanTracker {
   /**

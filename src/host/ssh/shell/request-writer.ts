@@ -1,7 +1,7 @@
 /** @module Serialises requests for a fact shell, minimising the bytes sent and the processes started. */
-import { sharedFragments } from "../../shell/shared-fragments.ts";
+import { sharedFragments } from "../../shell/shared-script-fragments.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
-import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
+import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-command-lines.ts";
 
 export interface ShellRequest {
   readonly script: string;

@@ -13,8 +13,14 @@ import { feedStdin } from "./feed-stdin.ts";
 import { createResultCollector } from "./result-collector.ts";
 import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
-import type { ShellEnvironmentSetup, StdinSource } from "./shell-lines.ts";
-import { inOwnShell, inSubshell, requestLine, withInputLength, withTimeLimit } from "./shell-lines.ts";
+import type { ShellEnvironmentSetup, StdinSource } from "./shell-command-lines.ts";
+import {
+  inOwnShell,
+  inSubshell,
+  requestLine,
+  withInputLength,
+  withTimeLimit,
+} from "./shell-command-lines.ts";
 
 /** If a command exits without printing its END markers, its output is considered complete after this much silence. */
 const quietPeriodMs = 300;

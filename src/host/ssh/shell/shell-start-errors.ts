@@ -1,7 +1,7 @@
 /**
  * @module Builds the errors for channels on which the shell did not start, based on the output that arrived instead.
  */
-import { rejectedPasswordError } from "../auth/become-dialogue.ts";
+import { rejectedPasswordError } from "../auth/become-prompt.ts";
 import { HostError, type HostErrorCode, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 

@@ -2,14 +2,14 @@
  * @module Waits for our shell to start on a new channel. Output before READY is discarded; if READY never comes, that output
  * explains the error.
  */
-import { createBecomeDialogue, needsDialogue } from "../auth/become-dialogue.ts";
+import { createBecomeDialogue, needsDialogue } from "../auth/become-prompt.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { OutputStreamName, ShellEvents } from "./mark-reader.ts";
-import { createMarkReader } from "./mark-reader.ts";
-import { bootstrapLine, type ShellEnvironmentSetup } from "./shell-lines.ts";
+import type { OutputStreamName, ShellEvents } from "./output-marker-reader.ts";
+import { createMarkReader } from "./output-marker-reader.ts";
+import { bootstrapLine, type ShellEnvironmentSetup } from "./shell-command-lines.ts";
 import { shellStartError } from "./shell-start-errors.ts";
 
 export interface ShellStartup {

@@ -7,9 +7,9 @@ import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { OutputStreamName, ShellEvents } from "./mark-reader.ts";
-import type { ShellEnvironmentSetup } from "./shell-lines.ts";
-import { isPlainUser, prologue } from "./shell-lines.ts";
+import type { OutputStreamName, ShellEvents } from "./output-marker-reader.ts";
+import type { ShellEnvironmentSetup } from "./shell-command-lines.ts";
+import { isPlainUser, prologue } from "./shell-command-lines.ts";
 import { createShellStartup } from "./shell-startup.ts";
 
 export interface Shell {

@@ -4,7 +4,7 @@
  */
 import { deferred, type RefCountedResource, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { JumpHostRoute } from "./jump-path.ts";
+import type { JumpHostRoute } from "./jump-host-route.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 
 /** A reference to a shared jump host connection, which keeps the connection open until it is released. */

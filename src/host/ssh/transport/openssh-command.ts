@@ -9,7 +9,7 @@ import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Bastion, Login } from "../login/login.ts";
-import { jumpHostLogin, listJumpHosts } from "./jump-path.ts";
+import { jumpHostLogin, listJumpHosts } from "./jump-host-route.ts";
 import { weakAlgorithmWarnings } from "./offered-algorithms.ts";
 import { opensshArguments } from "./openssh-arguments.ts";
 import { askpassEnvironment, hasAskpassSecret, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";

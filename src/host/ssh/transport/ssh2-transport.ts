@@ -11,7 +11,7 @@ import type { Login } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createJumpHostPool, type JumpHostLease, type JumpHostPool } from "./jump-host-pool.ts";
-import { type JumpHostRoute, resolveJumpPath } from "./jump-path.ts";
+import { type JumpHostRoute, resolveJumpPath } from "./jump-host-route.ts";
 import { startProxyCommand } from "./proxy-command.ts";
 import { canRetry, retryDelay, wasRefused, withAttemptCount } from "./retries.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";

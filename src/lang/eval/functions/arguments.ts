@@ -4,9 +4,9 @@
  */
 
 import { BigFloat } from "../../../values/big-float.ts";
+import { isElements, isEntries } from "../../../values/nested-values.ts";
 import { dynamicType, numberType, stringType, type Type } from "../../../values/type.ts";
 import { numberValue, stringValue, type Value } from "../../../values/value.ts";
-import { isElements, isEntries } from "../../../values/walk.ts";
 import type { PatternError } from "../../regexp/go-regexp.ts";
 import {
   type EagerFunction,

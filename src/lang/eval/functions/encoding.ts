@@ -4,6 +4,7 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText, parseJson } from "../../../values/json/json-text.ts";
 import { isJsonArray, type Json } from "../../../values/json/json-tree.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType, listOf, objectOf, stringType } from "../../../values/type.ts";
 import {
   boolValue,
@@ -16,7 +17,6 @@ import {
   unknownValue,
   type Value,
 } from "../../../values/value.ts";
-import { isWhollyKnown } from "../../../values/walk.ts";
 import {
   type EagerFunction,
   type FunctionError,

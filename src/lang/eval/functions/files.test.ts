@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { showValue } from "../../../values/show.ts";
+import { showValue } from "../../../values/format-value.ts";
 import { evaluate } from "../evaluate.ts";
 import { createScope } from "../scope.ts";
 import { parseTestExpression } from "../testing.ts";
-import { createFunctionTable } from "./table.ts";
+import { createFunctionTable } from "./function-table.ts";
 
 let directory = "";
 beforeAll(() => {

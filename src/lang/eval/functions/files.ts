@@ -5,7 +5,7 @@
 import { statSync } from "node:fs";
 import { homedir } from "node:os";
 import { posix, resolve } from "node:path";
-import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/boundary.ts";
+import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { boolType, setOf, stringType } from "../../../values/type.ts";
 import { boolValue, setValue, stringValue } from "../../../values/value.ts";

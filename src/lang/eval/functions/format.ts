@@ -3,13 +3,13 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText } from "../../../values/json/json-text.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isSetOfUnknownSize } from "../../../values/set.ts";
 import { boolType, dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { isUnknown, listValue, stringValue, unknownValue, type Value } from "../../../values/value.ts";
-import { isWhollyKnown } from "../../../values/walk.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { elements, isCollection, parameter, stringArgument } from "./arguments.ts";
-import { characterCount, firstCharacters } from "./characters.ts";
+import { characterCount, firstCharacters } from "./grapheme-clusters.ts";
 import { formatFixed, formatGeneral, formatScientific } from "./number-format.ts";
 
 /** A parsed verb in a format string, such as `%-08.3f`. */

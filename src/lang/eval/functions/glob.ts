@@ -4,7 +4,7 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
+import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { globRegExp } from "../../regexp/glob.ts";
 import { isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";

@@ -2,6 +2,7 @@
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
+import { isElements } from "../../../values/nested-values.ts";
 import { isSetOfUnknownSize } from "../../../values/set.ts";
 import { dynamicType, listOf, numberType, type Type, tupleOf } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
@@ -15,7 +16,6 @@ import {
   type Value,
   type ValueMark,
 } from "../../../values/value.ts";
-import { isElements } from "../../../values/walk.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import {
   collectionParameter,
@@ -29,7 +29,7 @@ import {
   passThroughElements,
   toIntegerValue,
 } from "./arguments.ts";
-import { characterCount } from "./characters.ts";
+import { characterCount } from "./grapheme-clusters.ts";
 
 const length: EagerFunction = {
   name: "length",

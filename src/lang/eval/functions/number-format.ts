@@ -1,6 +1,6 @@
 /** @module Formats numbers with a given number of digits, as Go's `big.Float.Text` does. */
 import type { BigFloat } from "../../../values/big-float.ts";
-import { stripTrailingZeros } from "../../../values/binary-decimal.ts";
+import { stripTrailingZeros } from "../../../values/float-to-decimal.ts";
 
 /** A number in decimal form, whose magnitude is `0.DIGITS × 10^point`. */
 interface DecimalDigits {

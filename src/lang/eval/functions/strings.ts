@@ -13,7 +13,7 @@ import {
   stringArgument,
   stringFunction,
 } from "./arguments.ts";
-import { splitCharacters } from "./characters.ts";
+import { splitCharacters } from "./grapheme-clusters.ts";
 import { lower, title, upper } from "./letter-case.ts";
 
 function trimSet(value: string, cutset: string): string {

@@ -2,7 +2,7 @@
 
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { isIdentifier } from "../../../values/strings.ts";
+import { isIdentifier } from "../../../values/lexical-rules.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import { parseTemplate } from "../../hcl/parse/parse.ts";

@@ -7,6 +7,7 @@
  */
 import type { Node, Scalar } from "yaml";
 import { BigFloat } from "../../../values/big-float.ts";
+import { isElements, isEntries } from "../../../values/nested-values.ts";
 import { dynamicType } from "../../../values/type.ts";
 import {
   boolValue,
@@ -17,7 +18,6 @@ import {
   tupleValue,
   type Value,
 } from "../../../values/value.ts";
-import { isElements, isEntries } from "../../../values/walk.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
 
 /** Loads the YAML library on demand, so that a plan that uses no YAML does not pay for loading it. */

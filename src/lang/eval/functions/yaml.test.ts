@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { showValue } from "../../../values/show.ts";
+import { showValue } from "../../../values/format-value.ts";
 import { evaluate } from "../evaluate.ts";
 import { createScope } from "../scope.ts";
 import { parseTestExpression } from "../testing.ts";
-import { createFunctionTable } from "./table.ts";
+import { createFunctionTable } from "./function-table.ts";
 
 const functions = createFunctionTable({ baseDirectory: "/nonexistent" });
 

@@ -1,9 +1,9 @@
 /** @module Implements `yamlencode` and `yamldecode`. */
 import { BigFloat } from "../../../values/big-float.ts";
+import { isElements, isEntries } from "../../../values/nested-values.ts";
 import { sortedEntries } from "../../../values/set-order.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
-import { isElements, isEntries } from "../../../values/walk.ts";
 import type { EagerFunction } from "../function-definition.ts";
 import { parameter, stringArgument } from "./arguments.ts";
 import { decodeYaml } from "./yaml-decode.ts";

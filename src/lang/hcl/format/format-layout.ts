@@ -4,7 +4,7 @@
  * Like `tofu fmt`, this module works on lines of tokens rather than on the syntax tree, so that both produce identical
  * output.
  */
-import { countCharacters } from "../../../diagnostics/characters.ts";
+import { countCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { TokenKind } from "../scan/tokens.ts";
 import { needsSpace } from "./format-spacing.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";

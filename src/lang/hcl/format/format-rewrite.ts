@@ -7,7 +7,7 @@
 
 import { quote } from "../print/quote.ts";
 import { TokenKind } from "../scan/tokens.ts";
-import type { Attribute, Block, HclBody } from "../tree.ts";
+import type { Attribute, Block, HclBody } from "../syntax-tree.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
 /** A replacement for the tokens from index `start` up to, but not including, `end`. */

@@ -2,9 +2,9 @@
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { quote } from "../print/quote.ts";
 import { TokenKind } from "../scan/tokens.ts";
-import type { Attribute, Block, BlockLabel } from "../tree.ts";
+import type { Attribute, Block, BlockLabel } from "../syntax-tree.ts";
+import { failUnclosed, indentation } from "./error-recovery.ts";
 import { accept, describeLine, fail, failHere, type Parser, peek, reportSyntaxError } from "./parser.ts";
-import { failUnclosed, indentation } from "./recovery.ts";
 
 export function reportDuplicateAttribute(p: Parser, earlier: Attribute, attribute: Attribute): void {
   const { name, nameRange } = attribute;

@@ -5,8 +5,8 @@
  */
 
 import { TokenKind } from "../scan/tokens.ts";
-import type { Attribute, Block, HclBody } from "../tree.ts";
-import { invalidExpressionAt } from "../tree.ts";
+import type { Attribute, Block, HclBody } from "../syntax-tree.ts";
+import { invalidExpressionAt } from "../syntax-tree.ts";
 import {
   failAtItem,
   failAtName,
@@ -16,10 +16,10 @@ import {
   failUnclosedBlock,
   reportDuplicateAttribute,
 } from "./body-errors.ts";
+import { recoverInBody } from "./error-recovery.ts";
 import { parseExpression } from "./expression.ts";
 import { parseLabels } from "./label.ts";
 import { accept, advance, enterNesting, type Parser, peek, tokenStart, tokenText } from "./parser.ts";
-import { recoverInBody } from "./recovery.ts";
 
 type AttributeOrBlock = Attribute | Block;
 

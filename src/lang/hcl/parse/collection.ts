@@ -5,7 +5,14 @@
  */
 
 import { TokenKind } from "../scan/tokens.ts";
-import type { Expression, ForExpression, ObjectExpression, ObjectItem, TupleExpression } from "../tree.ts";
+import type {
+  Expression,
+  ForExpression,
+  ObjectExpression,
+  ObjectItem,
+  TupleExpression,
+} from "../syntax-tree.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./error-recovery.ts";
 import {
   accept,
   advance,
@@ -18,7 +25,6 @@ import {
   reportSyntaxError,
   tokenStart,
 } from "./parser.ts";
-import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseForNames } from "./template-sequence.ts";
 
 /** Parses an expression in square brackets, which is either a tuple or a `for` expression. */

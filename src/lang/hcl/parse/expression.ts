@@ -12,8 +12,9 @@ import type {
   Expression,
   FunctionCall,
   ParenthesizedExpression,
-} from "../tree.ts";
+} from "../syntax-tree.ts";
 import { parseBraces, parseBrackets } from "./collection.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./error-recovery.ts";
 import {
   accept,
   advance,
@@ -28,7 +29,6 @@ import {
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseTemplate } from "./template.ts";
 import { parseTraversals } from "./traversal.ts";
 

@@ -1,7 +1,7 @@
 /** @module Parses block labels, which are identifiers or quoted strings without template sequences. */
 
 import { TokenKind } from "../scan/tokens.ts";
-import type { BlockLabel } from "../tree.ts";
+import type { BlockLabel } from "../syntax-tree.ts";
 import { decodeToken } from "./literal.ts";
 import {
   accept,

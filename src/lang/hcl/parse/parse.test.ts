@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { outline, outlineBody } from "../outline.test-helper.ts";
-import type { Attribute, Block, Expression } from "../tree.ts";
+import type { Attribute, Block, Expression } from "../syntax-tree.ts";
 import { parseExpression, parseFile } from "./parse.ts";
 
 const file = (text: string): SourceFile => new SourceFile("test.hcl", text);

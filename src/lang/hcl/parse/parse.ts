@@ -2,7 +2,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
 import { TokenKind } from "../scan/tokens.ts";
-import type { Expression, HclBody, TemplatePart } from "../tree.ts";
+import type { Expression, HclBody, TemplatePart } from "../syntax-tree.ts";
 import { parseRootBody } from "./body.ts";
 import { parseExpression as expression } from "./expression.ts";
 import { createParser, failHere, type Parser, peek } from "./parser.ts";

@@ -12,7 +12,7 @@ import { explainInvalidToken } from "../scan/invalid-tokens.ts";
 import { scan } from "../scan/scan.ts";
 import type { ScanMode } from "../scan/scanner.ts";
 import { TokenKind, type Tokens } from "../scan/tokens.ts";
-import type { Expression, KeywordLiteral } from "../tree.ts";
+import type { Expression, KeywordLiteral } from "../syntax-tree.ts";
 
 /**
  * The maximum nesting depth of blocks and expressions, including chains of operators. It is half of the depth that fits

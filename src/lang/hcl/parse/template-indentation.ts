@@ -1,5 +1,5 @@
 /** @module Removes the common indentation from the lines of a `<<-` heredoc. */
-import { countCharacters, iterateCharacters } from "../../../diagnostics/characters.ts";
+import { countCharacters, iterateCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { leadingWhiteSpace } from "../scan/characters.ts";
 import type { TemplatePiece } from "./template-tree.ts";
 

@@ -1,7 +1,7 @@
 /** @module Parses template sequences, which are interpolations (`${ … }`) and directives (`%{ … }`). */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { TokenKind } from "../scan/tokens.ts";
-import type { TemplateInterpolation } from "../tree.ts";
+import type { TemplateInterpolation } from "../syntax-tree.ts";
 import {
   accept,
   advance,

@@ -9,7 +9,7 @@ import type {
   TemplateLiteral,
   TemplatePart,
   TemplateStripMarkers,
-} from "../tree.ts";
+} from "../syntax-tree.ts";
 import { checkDepth, describeLine, fail, type Parser } from "./parser.ts";
 
 /** An element of a template before its directives are nested. */

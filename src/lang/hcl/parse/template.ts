@@ -4,10 +4,10 @@
  * As in HCL, parsing has two passes. The first produces a flat list of pieces and applies `~` markers and heredoc
  * indentation. The second nests the directives into a tree. Source: HCL Native Syntax Specification, "Templates".
  */
-import { identifierPattern } from "../../../values/strings.ts";
+import { identifierPattern } from "../../../values/lexical-rules.ts";
 import { leadingWhiteSpace, trimEnd } from "../scan/characters.ts";
 import { TokenKind } from "../scan/tokens.ts";
-import type { TemplateExpression, TemplatePart } from "../tree.ts";
+import type { TemplateExpression, TemplatePart } from "../syntax-tree.ts";
 import { decodeToken, hasEscapes, normalizeText } from "./literal.ts";
 import {
   advance,

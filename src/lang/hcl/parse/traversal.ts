@@ -5,7 +5,8 @@
  */
 
 import { TokenKind } from "../scan/tokens.ts";
-import type { Expression, NumberLiteral, SplatExpression, SplatStep } from "../tree.ts";
+import type { Expression, NumberLiteral, SplatExpression, SplatStep } from "../syntax-tree.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./error-recovery.ts";
 import {
   accept,
   advance,
@@ -19,7 +20,6 @@ import {
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 
 /** Parses all attribute, index and splat accesses that follow an operand, and returns the combined expression. */
 export function parseTraversals(

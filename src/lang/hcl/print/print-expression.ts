@@ -1,5 +1,5 @@
 /** @module Prints an expression tree as equivalent source text. The formatter normalises the whitespace afterwards. */
-import { isIdentifier } from "../../../values/strings.ts";
+import { isIdentifier } from "../../../values/lexical-rules.ts";
 import type {
   BinaryOperator,
   Expression,
@@ -9,7 +9,7 @@ import type {
   ObjectItem,
   SplatExpression,
   SplatStep,
-} from "../tree.ts";
+} from "../syntax-tree.ts";
 import {
   concatenate,
   enclose,

@@ -5,7 +5,7 @@
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../parse/parse.ts";
 import { isWhiteSpace } from "../scan/characters.ts";
-import type { Expression, TemplateExpression, TemplatePart, TemplateStripMarkers } from "../tree.ts";
+import type { Expression, TemplateExpression, TemplatePart, TemplateStripMarkers } from "../syntax-tree.ts";
 import { enclose, joinFragments, type PrintedFragment } from "./print-fragment.ts";
 import { escapeQuoted } from "./quote.ts";
 

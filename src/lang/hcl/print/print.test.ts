@@ -5,7 +5,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { formatText } from "../format/format.ts";
 import { outline, outlineBody } from "../outline.test-helper.ts";
 import { parseExpression, parseFile } from "../parse/parse.ts";
-import type { Expression, HclBody } from "../tree.ts";
+import type { Expression, HclBody } from "../syntax-tree.ts";
 import { printBody, printExpression } from "./print.ts";
 
 function reparse(text: string): string {

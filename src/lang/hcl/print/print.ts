@@ -2,7 +2,7 @@
 import { canonicalTokens } from "../format/format.ts";
 import { layOut } from "../format/format-layout.ts";
 import { type FormatToken, joinTokens, scanFormatTokens } from "../format/format-tokens.ts";
-import type { Expression, HclBody } from "../tree.ts";
+import type { Expression, HclBody } from "../syntax-tree.ts";
 import { print, printValue } from "./print-expression.ts";
 import { indentHeredocs } from "./print-heredoc.ts";
 import { quote } from "./quote.ts";

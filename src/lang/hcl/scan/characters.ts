@@ -4,7 +4,7 @@
  * Source: HCL Native Syntax Specification, "Identifiers". Whitespace is Unicode's `White_Space` property, which differs
  * from the set that `String.prototype.trim` removes.
  */
-import { identifierPart, identifierStart } from "../../../values/strings.ts";
+import { identifierPart, identifierStart } from "../../../values/lexical-rules.ts";
 
 const start = new RegExp(`^${identifierStart}$`, "u");
 const part = new RegExp(`^${identifierPart}$`, "u");

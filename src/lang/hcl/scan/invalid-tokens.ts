@@ -2,7 +2,7 @@
  * @module Provides specific errors for tokens that are never valid in HCL. Most of them are syntax from other
  * languages.
  */
-import { identifierPattern } from "../../../values/strings.ts";
+import { identifierPattern } from "../../../values/lexical-rules.ts";
 import { TokenKind, type Tokens } from "./tokens.ts";
 
 /** The diagnostic for an invalid token. */

@@ -4,7 +4,7 @@
  * Both are errors in HCL, but they need different recovery. After a wrong guess, the scanner would treat code as
  * strings and strings as code for the rest of the file.
  */
-import { identifierPattern } from "../../../values/strings.ts";
+import { identifierPattern } from "../../../values/lexical-rules.ts";
 
 /** Matches a line that starts with an attribute, a block header, a closing bracket or a comment. */
 const looksLikeCode = new RegExp(

@@ -3,7 +3,7 @@
  *
  * Source: HCL Native Syntax Specification, "Lexical Elements".
  */
-import { identifierPattern } from "../../../values/strings.ts";
+import { identifierPattern } from "../../../values/lexical-rules.ts";
 import { isDigit, isIdentifierPart, isIdentifierStart } from "./characters.ts";
 import { type CodeNestingLevel, charCodes, emit, pop, push, type Scanner } from "./scanner.ts";
 import { TokenKind } from "./tokens.ts";

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import protobuf from "protobufjs";
-import { type GrpcRequestSender, methodName } from "../../program/method.ts";
+import { type GrpcRequestSender, methodName } from "../../program/grpc-method-call.ts";
 
 export const protoFile = join(import.meta.dirname, "../../../../proto/resource.proto");
 const root = protobuf.loadSync(protoFile);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";

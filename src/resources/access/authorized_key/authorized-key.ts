@@ -45,6 +45,14 @@ import {
 } from "../shared/openssh/public-key.ts";
 import { editSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
+  checkFileIsUsed,
+  checkRevocation,
+  getFileLines,
+  hasRevokedLine,
+  listPerUserFiles,
+  warnAboutSharedFiles,
+} from "./additional-key-files.ts";
+import {
   editKeys,
   findDeclaredEntries,
   formatKeyOptions,
@@ -54,18 +62,10 @@ import {
 } from "./edit.ts";
 import { checkExistingKeyOptions } from "./existing-keys.ts";
 import { getKeyFileId, type KeyFiles, keyFileFacts, locateKeyFile } from "./facts.ts";
-import { keyMembers, withoutKeysDeclaredIn } from "./members.ts";
-import {
-  checkFileIsUsed,
-  checkRevocation,
-  getFileLines,
-  hasRevokedLine,
-  listPerUserFiles,
-  warnAboutSharedFiles,
-} from "./other-files.ts";
+import { keyMembers, withoutKeysDeclaredIn } from "./key-tracking.ts";
+import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
 import type { AuthorizedKey } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
-import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./shared-path.ts";
 import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 
 export const authorizedKeyKind = defineStep({

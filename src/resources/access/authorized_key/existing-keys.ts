@@ -6,9 +6,9 @@
 
 import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts";
 import { getKeyFingerprint } from "../shared/openssh/public-key.ts";
+import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { findDeclaredEntries, formatKeyOptions, parseDeclaredKeys } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
-import { getFileLines, listPerUserFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /**

@@ -5,10 +5,10 @@
 
 import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
 import { getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { editKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
 import { getKeyFileId, type KeyFiles, locateKeyFile } from "./facts.ts";
-import { listDeclaredMembers } from "./members.ts";
-import { getFileLines, listPerUserFiles } from "./other-files.ts";
+import { listDeclaredMembers } from "./key-tracking.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /**

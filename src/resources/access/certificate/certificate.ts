@@ -43,7 +43,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
-import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue.ts";
+import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue-certificate.ts";
 import { getValidDays } from "./profile.ts";
 import { formatExpiry, listReissueReasons, parseCertificate } from "./reissue-reasons.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { script } from "../../../host/shell/script.ts";
+import { buildSectionsScript, parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { buildSectionsScript, parseSections } from "../../framework/sections.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";

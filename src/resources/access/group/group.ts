@@ -42,12 +42,12 @@ import {
   subtractStrings,
   tidy,
 } from "../../framework/index.ts";
+import { accountsLock, buildAccountOperations } from "../shared/accounts/account-tools.ts";
 import {
   planHostAssignedValues,
   refuseUnreadableAccount,
   selectAccountTools,
 } from "../shared/accounts/hooks.ts";
-import { accountsLock, buildAccountOperations } from "../shared/accounts/tools.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {

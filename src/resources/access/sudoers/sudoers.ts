@@ -52,9 +52,9 @@ import {
   type ValidateRequest,
   warningAt,
 } from "../../framework/index.ts";
-import { findGrant } from "./grant.ts";
 import { listRuleAccounts, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
+import { findGrant } from "./shell-access.ts";
 
 export interface SudoersFacts extends TextFile {
   /** Additional data for plan-time checks, such as visudo errors. It is only read when a change is planned. */

@@ -12,8 +12,8 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
+import { type AccountTools, buildAccountOperations } from "../shared/accounts/account-tools.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
-import { type AccountTools, buildAccountOperations } from "../shared/accounts/tools.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, hasAnyField } from "./differences.ts";
 import type { ShadowEntry, UserFacts } from "./facts.ts";

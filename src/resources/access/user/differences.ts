@@ -12,7 +12,7 @@ import {
   subtractStrings,
   type User,
 } from "../../framework/index.ts";
-import type { UserFields } from "../shared/accounts/tools.ts";
+import type { UserFields } from "../shared/accounts/account-tools.ts";
 import type { UserSettings } from "./schema.ts";
 
 interface ExistingUserAccount {

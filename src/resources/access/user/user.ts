@@ -30,8 +30,8 @@ import {
   requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
+import { accountsLock } from "../shared/accounts/account-tools.ts";
 import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
-import { accountsLock } from "../shared/accounts/tools.ts";
 import { applyUser } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";

@@ -11,9 +11,9 @@ import {
   type Planned,
   type ReadRequest,
 } from "../../framework/index.ts";
-import { type ContainerSettingsLabel, parseCreationRecord } from "./creation-record.ts";
 import type { ContainerFacts, InspectedContainer, InspectedImage, InspectedMount } from "./facts.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
+import { type ContainerSettingsLabel, parseCreationRecord } from "./settings-label.ts";
 import { expandPorts, normalizeImage } from "./syntax.ts";
 
 /**

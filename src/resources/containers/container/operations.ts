@@ -17,8 +17,7 @@ import {
   reportUnknownNames,
   script,
 } from "../../framework/index.ts";
-import { checkBindSources, listContainerHostPaths } from "./bind-sources.ts";
-import type { ContainerSpec } from "./creation-record.ts";
+import { checkBindSources, listContainerHostPaths } from "./bind-mount-sources.ts";
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import {
@@ -32,6 +31,7 @@ import {
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
 import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
+import type { ContainerSpec } from "./settings-label.ts";
 
 const crlfAdvice =
   'Podman converts CR LF to LF in a variable that is passed as an argument. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';

@@ -12,10 +12,10 @@ import {
   script,
   writeText,
 } from "../../framework/index.ts";
-import { type ContainerSpec, formatRecordLabel } from "./creation-record.ts";
 import { engineOperation, formatAssignments } from "./engine.ts";
 import { type ContainerFacts, quadletPaths } from "./facts.ts";
 import { type ContainerSettings, containerSettings, creationSettings } from "./schema.ts";
+import { type ContainerSpec, formatRecordLabel } from "./settings-label.ts";
 
 /**
  * Escapes `%` and `$`. Every value ends up in ExecStart, where systemd would expand them as specifiers and variables.

@@ -1,11 +1,11 @@
 /** @module Builds the scripts that create, start, stop and remove a container. */
 import { lines, raw, type Script, script } from "../../framework/index.ts";
-import { type ContainerSpec, formatRecordLabel } from "./creation-record.ts";
 import { formatAssignments } from "./engine.ts";
+import { withVariables } from "./environment-variables.ts";
 import { type ContainerFacts, type InspectedContainer, previousName } from "./facts.ts";
 import { isAnonymousVolume } from "./observe.ts";
+import { type ContainerSpec, formatRecordLabel } from "./settings-label.ts";
 import { normalizeVolume } from "./syntax.ts";
-import { withVariables } from "./variables.ts";
 
 const isActive = (container: InspectedContainer | undefined): boolean =>
   /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");

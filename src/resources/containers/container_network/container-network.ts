@@ -24,7 +24,7 @@ import {
   defineRecreatableHooks,
   driverSettings,
   type InspectedValues,
-} from "../container/recreatable-hooks.ts";
+} from "../container/network-and-volume-hooks.ts";
 
 const normalizeAddress = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));

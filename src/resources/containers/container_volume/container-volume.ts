@@ -8,7 +8,7 @@
 
 import { defineStep, onRemoveKeepByDefault, script, string } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
-import { defineRecreatableHooks, driverSettings } from "../container/recreatable-hooks.ts";
+import { defineRecreatableHooks, driverSettings } from "../container/network-and-volume-hooks.ts";
 import { allowReplaceablePaths } from "../container/schema.ts";
 
 const volumeSettings = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
 import { rebootKind } from "./reboot.ts";

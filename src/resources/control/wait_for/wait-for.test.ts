@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
 import { waitForKind } from "./wait-for.ts";

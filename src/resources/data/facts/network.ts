@@ -3,7 +3,7 @@
 import { isIP, isIPv4 } from "node:net";
 import { groupBy, type PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
-import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
+import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./validate-facts.ts";
 
 /**
  * Matches the loopback interface and the short-lived interfaces that are created for containers and virtual machines.

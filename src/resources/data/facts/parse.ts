@@ -6,7 +6,7 @@ import { groupBy, type PartialValues, ResponseError } from "../../framework/inde
 import { parseHardwareFacts } from "./hardware.ts";
 import { parseNetworkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
-import { isName, nameOrEmpty } from "./syntax.ts";
+import { isName, nameOrEmpty } from "./validate-facts.ts";
 
 /**
  * Parses the output of `facts.sh` into the attributes of `conn3x_facts`.

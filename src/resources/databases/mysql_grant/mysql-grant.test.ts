@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { readRows, sqlText } from "../shared/sql.test-helper.ts";
 import { mysqlGrantKind as kind } from "./mysql-grant.ts";

@@ -43,8 +43,8 @@ import {
   selectJson,
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
+import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
-import { type GrantObjectTypeName, targets } from "./targets.ts";
 
 /** The current privileges of a role. Only the server's fields are set if Conn3x cannot connect to the database. */
 interface GrantFacts extends PostgresqlServer {

@@ -12,7 +12,7 @@ import {
 } from "../../framework/index.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
-import { type GrantObjectTypeName, targets } from "./targets.ts";
+import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 
 const name = { identity: true, check: validateIdentifier } as const;
 

@@ -1,7 +1,7 @@
 /**
  * @module Builds the output of a database client, and extracts the SQL from operations, for the tests of the database kinds.
  */
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";

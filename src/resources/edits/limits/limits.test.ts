@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { limitsKind as kind } from "./limits.ts";

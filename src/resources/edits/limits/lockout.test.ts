@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AccountDatabase } from "../../framework/accounts/database.ts";
+import type { AccountDatabase } from "../../framework/accounts/account-database.ts";
 import { findLockouts } from "./lockout.ts";
 
 const database: AccountDatabase = {

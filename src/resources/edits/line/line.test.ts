@@ -3,11 +3,11 @@ import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
 import { maxContentBytes } from "../../framework/paths/file-contents.ts";
-import type { PathQueryKey } from "../../framework/paths/subject.ts";
+import type { PathQueryKey } from "../../framework/paths/path-query-key.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 

@@ -32,8 +32,8 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { checkLine } from "./check.ts";
-import { checkEdit } from "./check-edit.ts";
 import { findLine, hasUnwantedLine, removeUnwantedLines, withLine } from "./edit.ts";
+import { checkEdit } from "./edit-warnings.ts";
 import { type LineSettings, lineSettings } from "./schema.ts";
 
 export const lineKind = defineStep({

@@ -38,7 +38,7 @@ import {
   warningDiagnostic,
   writeText,
 } from "../../framework/index.ts";
-import { warnAboutRemovedLines } from "../line/check-edit.ts";
+import { warnAboutRemovedLines } from "../line/edit-warnings.ts";
 import {
   getKnownReplacement,
   type RegexReplacementSettings,

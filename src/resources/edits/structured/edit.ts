@@ -14,7 +14,7 @@ import {
   type Plain,
   tryEdit,
 } from "../../framework/index.ts";
-import { type DocumentParser, type KeyPath, nestValue } from "./format.ts";
+import { type DocumentParser, type KeyPath, nestValue } from "./editable-document.ts";
 
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
 export const createValuePart = (

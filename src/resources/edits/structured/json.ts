@@ -4,7 +4,6 @@
  */
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
 import { isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   type DocumentParser,
   getIndentAt,
@@ -15,7 +14,8 @@ import {
   syntaxError,
   type TextSpan,
   toPlainNumber,
-} from "./format.ts";
+} from "./editable-document.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects.ts";
 
 export const parseJson: DocumentParser = (source) => {
   const text = source.trim() === "" ? "{}\n" : source;

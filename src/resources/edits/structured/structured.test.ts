@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { Plain } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";

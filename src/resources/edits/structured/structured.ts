@@ -32,7 +32,7 @@ import {
   writeSettings,
 } from "../../framework/index.ts";
 import { createValuePart } from "./edit.ts";
-import type { DocumentParser } from "./format.ts";
+import type { DocumentParser } from "./editable-document.ts";
 import { parseJson } from "./json.ts";
 import { parseToml } from "./toml.ts";
 import { parseYaml } from "./yaml.ts";

@@ -1,7 +1,6 @@
 /** @module Parses TOML 1.1 and writes edits in TOML 1.0 syntax. Dates and times are represented as strings. */
 import type { AST } from "toml-eslint-parser";
 import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
   type DocumentParser,
@@ -14,7 +13,8 @@ import {
   syntaxError,
   type TextSpan,
   toPlainNumber,
-} from "./format.ts";
+} from "./editable-document.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects.ts";
 
 type TomlTableNode = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
 

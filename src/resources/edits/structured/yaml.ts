@@ -4,7 +4,6 @@
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
-import { addMember, type InlineObjectSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
   type DocumentParser,
@@ -19,7 +18,8 @@ import {
   syntaxError,
   type TextSpan,
   toPlainNumber,
-} from "./format.ts";
+} from "./editable-document.ts";
+import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects.ts";
 
 /** Loads the YAML library lazily, so that runs without a YAML step do not pay for it. */
 const loadYaml = (): typeof import("yaml") => require("yaml");

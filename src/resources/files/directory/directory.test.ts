@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
 import { keptResponse, type Operation } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";

@@ -17,8 +17,8 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
 import { parseNames, warnAboutPurge } from "./contents.ts";
+import type { DirectorySearchSettings } from "./find-filters.ts";
 import { findExtraEntries, removeExtraEntries } from "./purge.ts";
-import type { DirectorySearchSettings } from "./search.ts";
 
 let root: string;
 let tree: string;

@@ -14,7 +14,7 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { buildSearchScript, type DirectorySearchSettings } from "./search.ts";
+import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
 
 /**
  * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and

@@ -19,8 +19,8 @@ import {
   temporaryFamily,
   temporaryNamePattern,
 } from "../../framework/index.ts";
+import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
 import type { DirectorySettings } from "./schema.ts";
-import { buildSearchScript, type DirectorySearchSettings } from "./search.ts";
 
 /** The names of the settings that `recurse` applies to the contents of a directory. */
 export const recursiveSettings = ["owner", "group", "mode"] as const;

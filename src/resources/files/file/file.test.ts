@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
 import { keptResponse } from "../../framework/operation.ts";

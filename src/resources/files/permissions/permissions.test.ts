@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { permissionsKind } from "./permissions.ts";
 

@@ -33,7 +33,7 @@ import {
 } from "../../framework/index.ts";
 import { createDirectory, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
-import { buildSearchScript } from "../directory/search.ts";
+import { buildSearchScript } from "../directory/find-filters.ts";
 import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
 import { listParents, parseManifest, type TreeEntry } from "./manifest.ts";

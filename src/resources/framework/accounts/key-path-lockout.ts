@@ -1,13 +1,13 @@
 /** @module Warns about an owner or mode that would make sshd ignore the authorized keys of the login user. */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
 import { matchesPrincipal, normalizeSlashes, parseMode } from "../paths/settings.ts";
 import type { PlanContext } from "../plan-context.ts";
 import { definiteValue } from "../typed-settings.ts";
-import { lockoutWarning } from "./connection.ts";
 import { conventionalHome } from "./settings.ts";
+import { lockoutWarning } from "./ssh-connection.ts";
 
 /**
  * Returns a warning if a step changes the login user's home directory, `.ssh` or `authorized_keys` in a way that makes

@@ -1,6 +1,6 @@
 /** @module Setting checks and helpers that are shared by the kinds that manage accounts and access. */
 
-import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { AccountRequirement } from "../kind.ts";

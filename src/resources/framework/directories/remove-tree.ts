@@ -1,7 +1,7 @@
 /** @module Removes a directory recursively, unless it contains a mount point. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { enterParentDirectory } from "./enter.ts";
+import { enterParentDirectory } from "./enter-directory.ts";
 import { forEachEntry } from "./for-each-entry.ts";
 import mountsLibrary from "./mounts.sh";
 import notMovedLibrary from "./not-moved.sh";

@@ -4,7 +4,7 @@
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
-import { enterEntryFunction, enterParentDirectory } from "../directories/enter.ts";
+import { enterEntryFunction, enterParentDirectory } from "../directories/enter-directory.ts";
 
 /**
  * Returns a script that modifies a path without being vulnerable to symlink races. It first enters the directory or

@@ -1,5 +1,5 @@
 /** @module Validation for settings that contain a path on the host. */
-import { allOf, type Check, matching } from "../checks.ts";
+import { allOf, type Check, matching } from "../setting-checks.ts";
 
 /**
  * Returns advice if a path starts with `~` or `$HOME`, which Conn3x does not expand. Returns undefined for any other

@@ -11,8 +11,8 @@ import {
   type PathQueryResults,
   takePaths,
 } from "./path-facts.ts";
-import { chunkPaths, encodeSubject } from "./path-survey.ts";
-import type { PathQueryKey } from "./subject.ts";
+import type { PathQueryKey } from "./path-query-key.ts";
+import { chunkPaths, encodeSubject } from "./path-safety-scan.ts";
 
 export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
 

@@ -5,7 +5,7 @@
 
 import type { ReadResult } from "../fact-query.ts";
 import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
-import type { OptionalSetting } from "./subject.ts";
+import type { OptionalSetting } from "./path-query-key.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
 export interface BatchExclusionSettings {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ResponseError } from "../fact-query.ts";
 import { buildPathsScript, parsePaths } from "./path-facts.ts";
-import type { PathQueryKey } from "./subject.ts";
+import type { PathQueryKey } from "./path-query-key.ts";
 
 /** The shells that hosts commonly use as `/bin/sh`, limited to those that are installed locally. */
 const shells = [["/bin/sh"], ["/bin/dash"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(

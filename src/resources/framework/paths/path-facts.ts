@@ -21,8 +21,13 @@ import {
   withRealNames,
 } from "../fact-query.ts";
 import pathFactsLibrary from "./path-facts.sh";
-import { buildSurveyScript, encodeSubject, inspectPathFunction, maxPathsPerProcess } from "./path-survey.ts";
-import { getSubjectPath, type PathQueryKey } from "./subject.ts";
+import { getSubjectPath, type PathQueryKey } from "./path-query-key.ts";
+import {
+  buildSurveyScript,
+  encodeSubject,
+  inspectPathFunction,
+  maxPathsPerProcess,
+} from "./path-safety-scan.ts";
 
 /** The metadata of a file, directory or other object on the host. */
 export interface PathFacts {

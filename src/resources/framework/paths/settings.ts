@@ -12,7 +12,7 @@ import type { ScriptOperation } from "../operation.ts";
 import { definiteValue } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
-import type { OptionalSetting } from "./subject.ts";
+import type { OptionalSetting } from "./path-query-key.ts";
 
 /**
  * Declares the `path` setting of a resource type that is identified by an absolute path.

@@ -8,7 +8,7 @@
 import { type Script, script } from "../../../host/shell/script.ts";
 import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
 import type { Refusal } from "../operation.ts";
-import type { Sections } from "../sections.ts";
+import type { Sections } from "../query-output-sections.ts";
 import type { PathFacts } from "./path-facts.ts";
 import { type MetadataSettings, matchesPrincipal } from "./settings.ts";
 

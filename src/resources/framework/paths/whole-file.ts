@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { FactQuery } from "../fact-query.ts";
@@ -18,15 +18,15 @@ import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
 import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
-import { removeFileAt } from "./remove-file.ts";
-import { exactPrincipals, type MetadataSettings } from "./settings.ts";
 import {
   getSubjectPath,
   type PathQueryKey,
   type PathSettings,
   pathSubject,
   shouldFollowLink,
-} from "./subject.ts";
+} from "./path-query-key.ts";
+import { removeFileAt } from "./remove-file.ts";
+import { exactPrincipals, type MetadataSettings } from "./settings.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "./write-settings.ts";
 
 /** The settings of a kind that manages a whole file, in a plan or in the state. */

@@ -7,7 +7,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import { at } from "../../../values/path.ts";
 import { bool, string } from "../../../values/schema/schema.ts";
 import type { PathFacts } from "./path-facts.ts";
-import type { OptionalSetting } from "./subject.ts";
+import type { OptionalSetting } from "./path-query-key.ts";
 
 export const validate = string({
   optional: true,

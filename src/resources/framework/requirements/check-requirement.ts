@@ -3,7 +3,7 @@
  * change is made (rule P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { quoted } from "../../../diagnostics/quoted.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { at } from "../../../values/path.ts";
 import type { ReadResult } from "../fact-query.ts";

@@ -1,9 +1,9 @@
 /** @module Builds queries that read configuration files and the state of the running system in one round trip. */
 
 import { type Script, tidy } from "../../../host/shell/script.ts";
-import type { Plain } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import type { FactQuery } from "../fact-query.ts";
-import { buildSectionsScript, parseSections, type Sections } from "../sections.ts";
+import { buildSectionsScript, parseSections, type Sections } from "../query-output-sections.ts";
 import { defineTextQuery } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 

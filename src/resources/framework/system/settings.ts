@@ -1,6 +1,6 @@
 /** @module Setting checks and declarations that are shared by the system and storage kinds. */
 import { string } from "../../../values/schema/schema.ts";
-import { entries, matching } from "../checks.ts";
+import { entries, matching } from "../setting-checks.ts";
 
 export const accountName = matching(/^\w[\w.@-]*\$?$/, "a valid user name");
 

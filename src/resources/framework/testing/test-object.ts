@@ -1,5 +1,5 @@
 /** @module Builds the arguments that the core passes to a kind, for use in the kinds' unit tests. */
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { Kind } from "../kind.ts";
 import type { Operation } from "../operation.ts";

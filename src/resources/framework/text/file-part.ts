@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
-import type { MaybeUnknown, Plain } from "../../../values/plain.ts";
+import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, SettingReader } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { Operation, Refusal } from "../operation.ts";
@@ -18,8 +18,12 @@ import { asOptional } from "../requirements/check-requirement.ts";
 import { errorAt, markPersistent } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
-import { findUnmatchedAnchor, type InsertPositionSettings, unmatchedAnchorWarning } from "./anchors.ts";
 import { editBatch } from "./edit-batch.ts";
+import {
+  findUnmatchedAnchor,
+  type InsertPositionSettings,
+  unmatchedAnchorWarning,
+} from "./insert-position.ts";
 import { splitLines } from "./lines.ts";
 import { defineTextFileQuery } from "./read.ts";
 import type { TextFile } from "./text-file.ts";

@@ -12,8 +12,8 @@ import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts"
 import { type ReadResult, ResponseError } from "../fact-query.ts";
 import { maxContentBytes } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";
-import { inspectPathFunction } from "../paths/path-survey.ts";
-import type { Sections } from "../sections.ts";
+import { inspectPathFunction } from "../paths/path-safety-scan.ts";
+import type { Sections } from "../query-output-sections.ts";
 import printTextFileLibrary from "./print-text-file.sh";
 import { asTextFile, type TextFile } from "./text-file.ts";
 

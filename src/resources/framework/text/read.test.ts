@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type Script, script } from "../../../host/shell/script.ts";
-import { buildRecordsScript, parseRecords } from "../sections.ts";
+import { buildRecordsScript, parseRecords } from "../query-output-sections.ts";
 import { defineTextQuery } from "./read.ts";
 import { parseTextFile, printTextFileFunction } from "./read-dynamic-path.ts";
 

@@ -15,7 +15,7 @@
 
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
-import type { Plain } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import {
   type CompositeFactQuery,
   type FactQuery,
@@ -27,8 +27,8 @@ import {
   withRealNames,
 } from "../fact-query.ts";
 import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
-import { getSubjectPath, type PathQueryKey } from "../paths/subject.ts";
-import { buildSectionsScript, takeRecords } from "../sections.ts";
+import { getSubjectPath, type PathQueryKey } from "../paths/path-query-key.ts";
+import { buildSectionsScript, takeRecords } from "../query-output-sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**

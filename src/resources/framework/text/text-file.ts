@@ -15,7 +15,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { toContentPlaceholder } from "../../../revision/content-placeholder.ts";
-import type { Plain } from "../../../values/plain.ts";
+import type { Plain } from "../../../values/plain-data.ts";
 import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
 import { type ContentFacts, maxContentBytes } from "../paths/file-contents.ts";
 import { hiddenContentReason, type PathFacts } from "../paths/path-facts.ts";

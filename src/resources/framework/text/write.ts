@@ -3,8 +3,8 @@
  * and are skipped if the file is up to date.
  */
 
-import type { PutFileRequest } from "../../../host/shell/put-request.ts";
-import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { PutFileRequest } from "../../../host/shell/put-file-request.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { takeCauseLines } from "../../../diagnostics/failure-cause.ts";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import type { CommandResponse } from "../../framework/operation.ts";

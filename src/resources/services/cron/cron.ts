@@ -33,7 +33,7 @@ import {
   wholeFile,
   withEntry,
 } from "../../framework/index.ts";
-import { requireUser } from "../shared/users.ts";
+import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, matchesJob } from "./job.ts";
 import { type CronSettings, cronSettings } from "./schema.ts";

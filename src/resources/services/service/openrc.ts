@@ -7,7 +7,7 @@
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { parseStatusLines } from "./status-lines.ts";
-import { requireStillRunning } from "./stays-up.ts";
+import { requireStillRunning } from "./verify-still-running.ts";
 
 /**
  * Returns a script that fails if the service dies right after an action. Status 8 (`inactive`) is accepted, because it

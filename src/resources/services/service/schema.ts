@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_service`.
  */
 import { bool, onRemoveKeepByDefault } from "../../framework/index.ts";
-import { serviceName } from "./name.ts";
+import { serviceName } from "./name-setting.ts";
 
 export type ServiceSettings = typeof serviceSettings;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
 import { serviceActionKind } from "../service_action/service-action.ts";

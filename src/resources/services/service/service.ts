@@ -22,10 +22,10 @@ import {
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
-import { explainStoppedService, isDown } from "./last-run.ts";
 import { findSshLockout } from "./lockout.ts";
 import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
+import { explainStoppedService, isDown } from "./start-failure-reason.ts";
 
 /**
  * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status

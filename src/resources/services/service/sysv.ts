@@ -7,8 +7,8 @@
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { parseStatusLines } from "./status-lines.ts";
-import { requireStillRunning } from "./stays-up.ts";
 import sysvLibrary from "./sysv.sh";
+import { requireStillRunning } from "./verify-still-running.ts";
 
 const startAtBootFunction = raw(sysvLibrary);
 

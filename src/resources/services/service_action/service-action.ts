@@ -30,7 +30,7 @@ import {
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
-import { serviceName } from "../service/name.ts";
+import { serviceName } from "../service/name-setting.ts";
 import { describeMissingService } from "../service/operations.ts";
 
 type ServiceActionSettings = typeof actionSettings;

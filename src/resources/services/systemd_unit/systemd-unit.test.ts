@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { systemdUnitKind as kind } from "./systemd-unit.ts";

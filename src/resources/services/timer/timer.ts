@@ -30,7 +30,7 @@ import {
   slowScript,
   wholeFile,
 } from "../../framework/index.ts";
-import { requireUser } from "../shared/users.ts";
+import { requireUser } from "../shared/job-user-check.ts";
 import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
   checkUnitFiles,

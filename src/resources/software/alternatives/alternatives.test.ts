@@ -1,6 +1,6 @@
 /** The sample group uses the format of the files in /var/lib/dpkg/alternatives. */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { alternativesKind as kind } from "./alternatives.ts";

@@ -22,7 +22,7 @@ import {
   trustChecks,
 } from "../../framework/index.ts";
 import { downloadToFile, verifyChecksum } from "../download/fetch.ts";
-import { enterOrCreate } from "../shared/as-owner.ts";
+import { enterOrCreate } from "../shared/run-as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";
 import { parseEntryRule, removeListedFunction, statFormat, statListedFunction } from "./manifest.ts";
 import mergeLibrary from "./merge.sh";

@@ -24,7 +24,7 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import { parseUnsafeLocation, reportLocation } from "../shared/as-owner.ts";
+import { parseUnsafeLocation, reportLocation } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
 

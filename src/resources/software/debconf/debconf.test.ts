@@ -1,6 +1,6 @@
 /** The sample data uses the 822 format of debconf.conf(5), and the commands are defined in debconf-devel(7). */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { debconfKind as kind } from "./debconf.ts";

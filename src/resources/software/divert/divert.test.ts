@@ -1,6 +1,6 @@
 /** The records follow /var/lib/dpkg/diversions, in which ":" is the holder of a local diversion. */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { divertKind as kind } from "./divert.ts";

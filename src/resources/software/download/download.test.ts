@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { scriptContaining } from "../shared/host-output.test-helper.ts";
 import { downloadKind } from "./download.ts";

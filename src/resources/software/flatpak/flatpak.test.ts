@@ -1,6 +1,6 @@
 /** The list has the columns `ref` and `origin` of flatpak-list(1). */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { flatpakKind as kind } from "./flatpak.ts";

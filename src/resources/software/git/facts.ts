@@ -33,7 +33,12 @@ import {
   trustChecks,
   unreadable,
 } from "../../framework/index.ts";
-import { asOwnerFunctions, parseUnsafeLocation, reportLocation, reportOwner } from "../shared/as-owner.ts";
+import {
+  asOwnerFunctions,
+  parseUnsafeLocation,
+  reportLocation,
+  reportOwner,
+} from "../shared/run-as-owner.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
 import trustLibrary from "./trust.sh";
 

@@ -1,6 +1,6 @@
 /** The status lines follow git-status(1), "Porcelain Format Version 2". */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { gitKind } from "./git.ts";

@@ -51,7 +51,12 @@ import {
   truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { asOwnerFunctions, describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
+import {
+  asOwnerFunctions,
+  describeOwnerMismatch,
+  runAsOwner,
+  warnAboutOwner,
+} from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
 import {

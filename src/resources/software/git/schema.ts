@@ -15,7 +15,7 @@ import {
   stringList,
   wholeNumber,
 } from "../../framework/index.ts";
-import { directoryOwnerSetting } from "../shared/as-owner.ts";
+import { directoryOwnerSetting } from "../shared/run-as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 
 /** Checks whether a value is a full SHA-1 or SHA-256 commit hash. */

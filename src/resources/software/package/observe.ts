@@ -1,7 +1,7 @@
 /** @module Converts the state of packages on the host into values of the step's settings. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
-import type { InstalledPackageSnapshot, PackageState } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
+import type { InstalledPackageSnapshot, PackageState } from "./package-manager.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
 import { matchesVersion } from "./schema.ts";
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import { type ReadPurpose, type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
 import { apt } from "./apt/apt.ts";
 import type { PackageFacts } from "./facts.ts";
-import type { PackageState } from "./manager.ts";
 import { packageKind } from "./package.ts";
+import type { PackageState } from "./package-manager.ts";
 
 const packageObject = (settings: PlainObject): PlainObject => ({
   name: null,

@@ -1,9 +1,9 @@
 /** @module Determines the package change that a host needs, and the holds that block it. */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import type { InstalledPackageSnapshot, PackageChange } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import { isInState, listPackagesToInstall } from "./observe.ts";
+import type { InstalledPackageSnapshot, PackageChange } from "./package-manager.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { TransactionSimulation } from "./transaction.ts";
 

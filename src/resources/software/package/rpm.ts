@@ -7,7 +7,7 @@ import {
   type InstalledPackageSnapshot,
   type PackageState,
   stripArchitecture,
-} from "./manager.ts";
+} from "./package-manager.ts";
 
 /** Converts a name with an architecture to RPM's syntax, so that `glibc:i686` becomes `glibc.i686`. */
 export const toRpmName = (name: string): string => name.replace(":", ".");

@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { managers } from "./facts.ts";
-import type { PackageChange } from "./manager.ts";
+import type { PackageChange } from "./package-manager.ts";
 import { listAllowedRemovals, listSideEffects, matchesAnyPattern } from "./side-effects.ts";
 import { buildTransactionScript, parseSimulation, querySimulation } from "./transaction.ts";
 

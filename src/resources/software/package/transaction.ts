@@ -12,9 +12,9 @@ import type {
   PackageChange,
   PackageManager,
   SelfCheckingPackageCommand,
-} from "./manager.ts";
+} from "./package-manager.ts";
+import { requireRootScript, tryWithLock } from "./retry-while-locked.ts";
 import sideEffectsLibrary from "./side-effects.sh";
-import { requireRootScript, tryWithLock } from "./with-lock.ts";
 
 /** A side effect of a package change on another package, such as installing a dependency. */
 export type PackageSideEffect =

@@ -17,7 +17,7 @@ import {
   script,
   unreadable,
 } from "../../framework/index.ts";
-import { parseUnsafeLocation, reportLocation, reportOwner } from "../shared/as-owner.ts";
+import { parseUnsafeLocation, reportLocation, reportOwner } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
 import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";

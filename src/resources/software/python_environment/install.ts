@@ -6,8 +6,12 @@
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import emptyEnvironmentScript from "./empty-environment.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
+import {
+  requireTrustedEnvironment,
+  requireTrustedReferences,
+  requireTrustedSettings,
+} from "./ownership-checks.ts";
 import type { EnvironmentSettings } from "./schema.ts";
-import { requireTrustedEnvironment, requireTrustedReferences, requireTrustedSettings } from "./trust.ts";
 
 export interface VirtualenvChange {
   /**

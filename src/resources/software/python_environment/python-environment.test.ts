@@ -1,6 +1,6 @@
 /** The directory names follow PyPA's "Recording installed projects", and the project names PEP 503. */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { pythonEnvironmentKind as kind } from "./python-environment.ts";

@@ -34,7 +34,7 @@ import {
   truncateDriftList,
   Unknown,
 } from "../../framework/index.ts";
-import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
+import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
 import { emptyEnvironment, installEnvironment, type VirtualenvChange } from "./install.ts";

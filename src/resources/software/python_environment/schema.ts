@@ -16,7 +16,7 @@ import {
   stringList,
   stringMap,
 } from "../../framework/index.ts";
-import { directoryOwnerSetting } from "../shared/as-owner.ts";
+import { directoryOwnerSetting } from "../shared/run-as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 import { checkRequirement } from "./requirement.ts";
 

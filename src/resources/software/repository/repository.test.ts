@@ -1,6 +1,6 @@
 /** The definition follows "DEB822-STYLE FORMAT" in sources.list(5). */
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { apt } from "../package/apt/apt.ts";
 import { scriptContaining } from "../shared/host-output.test-helper.ts";

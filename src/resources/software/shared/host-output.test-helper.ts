@@ -2,7 +2,7 @@
  * @module Calls a kind with the facts that it parses from a host's output, for table-driven tests.
  */
 import { expect } from "vitest";
-import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 

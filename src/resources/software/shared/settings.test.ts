@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rejectUrlCredentials } from "../../framework/checks.ts";
+import { rejectUrlCredentials } from "../../framework/setting-checks.ts";
 
 test.each([
   "https://TOKEN@example.com/a",

@@ -1,7 +1,7 @@
 /** The sample output was captured from the snapd 2.57 client, connected to a fake daemon. */
 
 import { expect, test } from "vitest";
-import type { PlainObject } from "../../../values/plain.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { snapKind } from "./snap.ts";
 

@@ -20,7 +20,7 @@ import {
   probeFunction,
 } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
-import { formats } from "./formats.ts";
+import { formats } from "./filesystem-commands.ts";
 import type { FilesystemSettings } from "./schema.ts";
 
 export interface FilesystemFacts extends DeviceFacts {

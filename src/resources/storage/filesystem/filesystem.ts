@@ -35,11 +35,11 @@ import { warnIfInFstab } from "../mount/fstab.ts";
 import { type BlockDeviceProbeResult, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
-import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
 import { type FilesystemFacts, filesystemFacts } from "./facts.ts";
-import { formats } from "./formats.ts";
-import { findOverwriteMismatch, predictOverwriteTarget } from "./overwrite-target.ts";
+import { formats } from "./filesystem-commands.ts";
+import { findOverwriteMismatch, predictOverwriteTarget } from "./overwrite-guard.ts";
 import { type FilesystemSettings, filesystemSettings } from "./schema.ts";
+import { brokenEntryWarnings } from "./stale-fstab-warnings.ts";
 
 export const filesystemKind = defineStorageStep(
   {

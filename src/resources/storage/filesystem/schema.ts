@@ -14,7 +14,7 @@ import {
   stringList,
 } from "../../framework/index.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
-import { formats } from "./formats.ts";
+import { formats } from "./filesystem-commands.ts";
 
 export type FilesystemSettings = typeof filesystemSettings;
 

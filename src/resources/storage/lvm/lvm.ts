@@ -34,8 +34,8 @@ import { warnIfInFstab } from "../mount/fstab.ts";
 import { formatSize } from "../shared/block-devices.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
-import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";
+import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./uuid-tracking.ts";
 import { lvmScript, minimumSize, volumeOperations } from "./volumes.ts";
 
 export const lvmKind = defineStorageStep(

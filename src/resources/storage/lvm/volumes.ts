@@ -13,8 +13,8 @@ import {
 } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { VolumeGroup } from "./facts.ts";
-import { requireLvmUuid } from "./identity.ts";
 import type { LvmSettings } from "./schema.ts";
+import { requireLvmUuid } from "./uuid-tracking.ts";
 
 /**
  * Returns the minimum number of bytes for a configured size. Like LVM, it rounds an absolute size up to whole extents

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { parseSections } from "../../framework/sections.ts";
 import { parseDevice, requireBlank } from "./block-devices.ts";
 
 // The cases follow "EXIT STATUS" and "--output export" in blkid(8).

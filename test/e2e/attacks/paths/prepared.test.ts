@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { fileData } from "../../../../src/resources/data/sources/file.ts";
-import { fromPlain, type PlainObject } from "../../../../src/values/plain.ts";
+import { fromPlain, type PlainObject } from "../../../../src/values/plain-data.ts";
 import { schemaType } from "../../../../src/values/schema/schema.ts";
 import { publicKey } from "../../../contract/public-keys.ts";
 import { describeLab } from "../../../support/lab/for-tests.ts";

@@ -21,7 +21,7 @@ import {
   type User,
 } from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
-import type { AccountTools, NewUser, UserFields } from "./tools.ts";
+import type { AccountTools, NewUser, UserFields } from "./account-tools.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 

@@ -9,8 +9,8 @@ import {
   readFailureRefusal,
 } from "../../../framework/index.ts";
 import { accountFileTools } from "./account-files.ts";
+import type { AccountTools } from "./account-tools.ts";
 import { shadowUtils } from "./shadow-utils.ts";
-import type { AccountTools } from "./tools.ts";
 
 /**
  * The subset of the plan diff API that is needed to plan host-assigned account settings, such as the UID. `N` is the

@@ -8,7 +8,7 @@ import {
   script,
   walkFunctions,
 } from "../../../framework/index.ts";
-import type { AccountTools, UserFields } from "./tools.ts";
+import type { AccountTools, UserFields } from "./account-tools.ts";
 
 const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);
 

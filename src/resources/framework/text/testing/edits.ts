@@ -1,6 +1,6 @@
 /** @module Test helpers that apply a kind's edits to file content in memory. */
 import { expect } from "vitest";
-import type { Plain, PlainObject } from "../../../../values/plain.ts";
+import type { Plain, PlainObject } from "../../../../values/plain-data.ts";
 import type { StepKind } from "../../kind.ts";
 import { textFile } from "./files.ts";
 

@@ -13,7 +13,7 @@ import type {
   PackageManager,
   PackageSpec,
   PackageTransactionScripts,
-} from "../manager.ts";
+} from "../package-manager.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
 import refreshScript from "./refresh.sh";

@@ -12,7 +12,7 @@ import {
   type PackageState,
   type PackageTransactionScripts,
   stripArchitecture,
-} from "../manager.ts";
+} from "../package-manager.ts";
 import {
   type AvailablePackage,
   parseRpm,

@@ -10,7 +10,7 @@ import {
   type PackageManager,
   type PackageState,
   type PackageTransactionScripts,
-} from "../manager.ts";
+} from "../package-manager.ts";
 import installEffectsScript from "./install-effects.sh";
 import pacmanLibrary from "./pacman.sh";
 

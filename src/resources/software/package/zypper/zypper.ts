@@ -8,7 +8,7 @@ import {
   type PackageManager,
   type PackageTransactionScripts,
   stripArchitecture,
-} from "../manager.ts";
+} from "../package-manager.ts";
 import {
   type AvailablePackage,
   parseRpm,

@@ -1,0 +1,152 @@
+/**
+ * @module Protects data under plain OpenTofu and Terraform. The provider warns of every change that deletes data, and reports
+ * the removal of an object that another instance of the same plan still declares.
+ *
+ * The provider cannot keep such an object, as `conn3x apply` does. The engine applies a plan with a new provider process, which
+ * is not called for unchanged instances. Failing the plan is the only way to prevent the deletion.
+ */
+import {
+  describeDataLoss,
+  isAliasOnlyChange,
+  type ManagedObject,
+  ManagedObjectRegistry,
+  type PlanRequest,
+  type PlanResponse,
+  type Provider,
+  type RealNames,
+  removalDeletesData,
+  removesObject,
+} from "../src/core/index.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../src/diagnostics/diagnostic.ts";
+import { getPath } from "../src/values/nested-values.ts";
+import { at } from "../src/values/path.ts";
+import { isNull, type Value } from "../src/values/value.ts";
+import { valueKey } from "../src/values/value-key.ts";
+import { hostObjectKey } from "./conflict-checks.ts";
+import { createMemberCheck } from "./list-item-removal-warnings.ts";
+
+/**
+ * Wraps a provider so that its plans report two hazards: changes that delete data, and the removal of a host object
+ * that another resource instance still declares.
+ */
+export function guardRemovals(provider: Provider): Provider {
+  let claims = new ManagedObjectRegistry();
+  let checkMembers = createMemberCheck();
+  const namesFromReads = new Map<string, RealNames>();
+  const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
+    const { type, config } = request;
+    const realNames = reported ?? namesFromReads.get(hostObjectKey(type, object));
+    return {
+      type: { name: type, schema: provider.schema.resources.get(type)! },
+      planned: object,
+      // The plugin protocol does not send resource addresses, so the configuration value serves as the instance's
+      // identity. A replacement is planned twice, and both calls have the same configuration.
+      address: valueKey(config),
+      ...(realNames && { realNames }),
+    };
+  };
+  /**
+   * Reads the aliases of a host object that will be destroyed. The refresh cannot be relied on for them: Terraform may
+   * plan a destroy before it refreshes the object, and `-refresh=false` skips the refresh.
+   */
+  const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
+    if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
+      return undefined;
+    return (await provider.readResource({ type, current: prior, private: priorPrivate })).realNames;
+  };
+  const check = async (request: PlanRequest, { decision, planned, realNames }: PlanResponse) => {
+    const { type, prior } = request;
+    const change = { type, decision, before: prior, after: planned };
+    const diagnostics: Diagnostic[] = [];
+    const removes = decision.keeps === undefined && removesObject(change) === "yes";
+    const loss = describeDataLoss(change);
+    if (loss !== undefined) diagnostics.push(dataLossWarning(type, removes ? prior : planned, loss));
+    if (removes) {
+      const removed = managedObject(request, prior, await namesOfDestroyed(request));
+      diagnostics.push(...diagnoseRemovalConflicts([removed], claims.remove(removed)));
+    }
+    if (!isNull(planned)) {
+      const declared = managedObject(request, planned, realNames);
+      diagnostics.push(...diagnoseRemovalConflicts(claims.declare(declared), [declared]));
+    }
+    const memberDiagnostics = checkMembers(change);
+    // If the resource as a whole already has a diagnostic, omit the warnings about its list entries, such as authorized
+    // keys.
+    return diagnostics.length > 0 ? diagnostics : memberDiagnostics;
+  };
+  return {
+    ...provider,
+    configure(config) {
+      // The engine configures the provider at the start of each plan or apply phase, so discard the previous phase's
+      // data.
+      claims = new ManagedObjectRegistry();
+      checkMembers = createMemberCheck();
+      return provider.configure(config);
+    },
+    async readResource(request) {
+      const response = await provider.readResource(request);
+      if (response.realNames !== undefined)
+        namesFromReads.set(hostObjectKey(request.type, response.state), response.realNames);
+      return response;
+    },
+    async planResource(request) {
+      const response = await provider.planResource(request);
+      if (hasErrors(response.diagnostics)) return response;
+      return { ...response, diagnostics: [...response.diagnostics, ...(await check(request, response))] };
+    },
+  };
+}
+
+/**
+ * Returns a name for an object in messages. The engine adds no address to the diagnostics of a resource that is no
+ * longer configured.
+ */
+function objectName(type: string, object: Value): string {
+  const id = getPath(object, at("id"))?.data;
+  return typeof id === "string" ? `${type} "${id}"` : type;
+}
+
+/**
+ * Creates the warning for a change that deletes data. The summary includes the object's name, because OpenTofu and
+ * Terraform collapse warnings that have the same summary.
+ */
+const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic =>
+  warningDiagnostic(
+    "data-will-be-deleted",
+    `Data will be deleted: ${objectName(type, object)}`,
+    `When this plan is applied, ${loss}. If you need the data, back it up or do not apply this plan.`,
+  );
+
+/**
+ * Reports the removal of host objects that another resource instance still declares. The diagnostic is an error if the
+ * removal would delete data, and a warning otherwise.
+ */
+const diagnoseRemovalConflicts = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
+  removals.flatMap((removed): readonly Diagnostic[] => {
+    const holder = declared.find((one) => one.address !== removed.address || isAliasOnlyChange(removed, one));
+    if (holder === undefined) return [];
+    const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
+    const owner = holder.address === removed.address ? "its replacement" : "another instance";
+    const problem = `This plan removes ${old}, which deletes the object that ${owner} declares as ${kept}.`;
+    const advice = `To keep the object, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again. If the instance was only renamed, add a moved block.`;
+    return removalDeletesData(removed.type.name, removed.planned)
+      ? [
+          errorDiagnostic(
+            "declared-object-deletion",
+            "Cannot delete an object that is still declared",
+            `${problem} Its data would be lost. ${advice}`,
+          ),
+        ]
+      : [
+          warningDiagnostic(
+            "declared-object-may-be-deleted",
+            "Object that is still declared may be deleted",
+            `${problem} It may be missing until the next apply. ${advice}`,
+          ),
+        ];
+  });

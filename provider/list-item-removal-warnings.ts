@@ -1,0 +1,56 @@
+/**
+ * @module Warns under plain OpenTofu and Terraform if one resource instance removes a list entry, such as an authorized
+ * key, that another instance still declares.
+ * The engine does not call the provider for unchanged instances during the apply, so the provider cannot preserve the
+ * entry.
+ */
+import { memberNames, type ObjectChange } from "../src/core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
+import { getPath } from "../src/values/nested-values.ts";
+import { at } from "../src/values/path.ts";
+import type { Value } from "../src/values/value.ts";
+
+/**
+ * Returns a function to call for each change in a plan, in any order. It warns if one instance removes a list entry,
+ * such as an authorized key, that an unchanged instance declares. The warning is attached to the instance that is
+ * planned second.
+ */
+export function createMemberCheck(): (change: ObjectChange) => readonly Diagnostic[] {
+  const [kept, dropped] = [new Set<string>(), new Set<string>()];
+  return ({ type, decision, before, after }) => {
+    const declared = membersOnHost(type, after);
+    if (decision.action === "none") return recordAndFindConflicts(declared, kept, dropped);
+    // Collect the list entries from before the change. If the new entries are unknown at plan time, all old ones count
+    // as removed.
+    const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
+    return recordAndFindConflicts(
+      former.filter((member) => !declared.includes(member)),
+      dropped,
+      kept,
+    );
+  };
+}
+
+function membersOnHost(type: string, object: Value): readonly string[] {
+  return memberNames(type, object).map((name) => {
+    const [address, port] = ["address", "port"].map((setting) => getPath(object, at("ssh", setting))?.data);
+    return `${type} "${name}" on ${String(address ?? "the provider's host")}${port ? ` port ${String(port)}` : ""}`;
+  });
+}
+
+function recordAndFindConflicts(
+  members: readonly string[],
+  own: Set<string>,
+  opposite: ReadonlySet<string>,
+): Diagnostic[] {
+  for (const member of members) own.add(member);
+  return members
+    .filter((member) => opposite.has(member))
+    .map((member) =>
+      warningDiagnostic(
+        "declared-entry-may-be-deleted",
+        "Entry that is still declared may be deleted",
+        `One resource instance no longer declares ${member}, but another instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run "conn3x apply -engine=tofu" (or -engine=terraform) instead, and do not use a saved plan.`,
+      ),
+    );
+}

@@ -1,0 +1,177 @@
+/** @module Builds the input for analyzers, which is the plan in `show -json` format with secrets masked. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { Configuration } from "../../compiler/index.ts";
+import { providerSchema } from "../../core/index.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
+import { maskExcerpt } from "../../diagnostics/source-masking.ts";
+import { createStringMasker, type StringMasker } from "../../diagnostics/string-masker.ts";
+import {
+  createRootEvaluator,
+  type Plan,
+  type PlannedChange,
+  planHasChanges,
+  type RootModuleEvaluator,
+  type StreamedResourceChanges,
+  type VariableInput,
+} from "../../engine/index.ts";
+import {
+  type ConfigurationDeclarations,
+  changeJson,
+  collectDeclarations,
+  exactJson,
+  getProviderLogin,
+  outputChangesJson,
+  planJson,
+  runData,
+  sortInstances,
+} from "../../engine/json/index.ts";
+import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
+import type { ResourceChange, Snapshot } from "../analyzer.ts";
+import { findSecrets } from "../secret-patterns.ts";
+import { maskConstants } from "./mask-configuration-secrets.ts";
+import { SecretRedactor, sensitiveValue } from "./redact.ts";
+
+/** The configuration and variables from which a plan is created. */
+export interface AnalyzedConfiguration {
+  readonly configuration: Configuration;
+  readonly variables: readonly VariableInput[];
+  readonly urnOf?: UrnResolver;
+  /** The value that analyzers see in `conn3x.mode`. Defaults to the planning mode, such as `normal` or `destroy`. */
+  readonly mode?: Snapshot["conn3x"]["mode"];
+}
+
+/** A complete plan, prepared for analysis. */
+export interface AnalyzablePlan {
+  /** A partial snapshot that is cheap to build because it contains only `resource_changes` and `conn3x`. */
+  readonly snapshot: Snapshot;
+  /** Returns the full plan in `show -json` format. */
+  document(): Snapshot;
+  /** All instances keyed by address, including those that are excluded from this run. */
+  readonly instances: ReadonlyMap<string, ResourceChange>;
+  readonly declarations: ConfigurationDeclarations;
+  /** Masks sensitive values in a message, as well as any setting values that look like secrets. */
+  hide(text: string): string;
+}
+
+/** Converts a plan to analyzer input, incrementally during planning and then as a whole. */
+export class AnalyzerInput {
+  readonly mode: Snapshot["conn3x"]["mode"];
+  /**
+   * Evaluates an expression in the root module, and records sensitive parts of the result so that they are masked in
+   * messages.
+   */
+  readonly evaluate: RootModuleEvaluator;
+  readonly #configuration: Configuration;
+  readonly #context: { readonly urnOf: UrnResolver; readonly declarations: ConfigurationDeclarations };
+  readonly #redactor = new SecretRedactor();
+  /** The cache of converted changes, keyed by instance address. */
+  readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
+
+  constructor(
+    { configuration, variables, urnOf = createUrnResolver(), mode }: AnalyzedConfiguration,
+    first: StreamedResourceChanges,
+  ) {
+    const evaluate = createRootEvaluator(
+      { configuration, variables, provider: { schema: providerSchema } },
+      first,
+    );
+    this.mode = mode ?? first.mode;
+    this.evaluate = (expression) => {
+      const result = evaluate(expression);
+      this.#redactor.redactMarked(result.value);
+      return result;
+    };
+    this.#configuration = configuration;
+    this.#context = { urnOf, declarations: collectDeclarations(configuration) };
+    // Register the secrets in the circuits' SSH settings for masking. They are not stored in any resource, but the same
+    // values may appear in the plan's variables.
+    const { circuitLogins } = configuration;
+    if (circuitLogins !== undefined) this.#redactor.redactByName("", evaluate(circuitLogins).value);
+    for (const [name, written] of getProviderLogin(configuration))
+      this.#redactor.redactByName(name, evaluate(written).value);
+  }
+
+  /**
+   * Converts planned changes to `resource_changes` entries. Results are cached, so converting an equal change again
+   * returns the same object.
+   */
+  convertChanges(changes: readonly PlannedChange[]): readonly ResourceChange[] {
+    return sortInstances(changes).map((change) => {
+      const earlier = this.#converted.get(change.address);
+      if (earlier !== undefined && isSameChange(earlier.change, change)) return earlier.json;
+      const json = JSON.parse(changeJson(change, this.#context, this.#redactor.redactChange(change)));
+      if (earlier === undefined) this.#converted.set(change.address, { change, json });
+      return json;
+    });
+  }
+
+  buildDeployment(plan: Plan): AnalyzablePlan {
+    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(plan.leftOut ?? [])];
+    const all = [...changes, ...leftOut];
+    const named = this.#redactor.redactVariablesAndOutputs(plan);
+    const snapshot = {
+      resource_changes: changes,
+      conn3x: { ...runData(plan, this.#configuration), mode: this.mode, left_out: leftOut },
+    };
+    let document: Snapshot | undefined;
+    let hidden: StringMasker | undefined;
+    return {
+      snapshot,
+      instances: new Map(all.map((one) => [one.address, one])),
+      declarations: this.#context.declarations,
+      document: () => {
+        document ??= { ...this.#documentOf(plan, named), ...snapshot };
+        return document;
+      },
+      hide: (text) => {
+        hidden ??= createSecretMasker(this.#redactor.secrets, all);
+        return hidden.hide(text);
+      },
+    };
+  }
+
+  #documentOf(plan: Plan, named: ReturnType<SecretRedactor["redactVariablesAndOutputs"]>): object {
+    const masked = (changes: readonly PlannedChange[] = []) =>
+      changes.map((one) => this.#redactor.redactChange(one));
+    const shown = { ...plan, ...named, changes: masked(plan.changes), leftOut: masked(plan.leftOut) };
+    const document = JSON.parse(planJson(shown, this.#configuration, this.#context.urnOf));
+    return {
+      ...document,
+      configuration: maskConstants(document.configuration, this.#redactor.secrets),
+      // Compute the actions from the unmasked outputs, because different secrets compare as equal after masking.
+      output_changes: JSON.parse(outputChangesJson(plan.outputs, named.outputs)),
+      applyable: planHasChanges(plan),
+    };
+  }
+}
+
+/**
+ * Checks whether two planned changes are equal. It also compares the JSON, because numbers store their digits in
+ * private fields that `isDeepStrictEqual` ignores.
+ */
+const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
+  isDeepStrictEqual(a, b) && (a.after === b.after || exactJson(a.after) === exactJson(b.after));
+
+/** Checks whether the source lines of a range can be displayed because they contain no known or suspected secrets. */
+export function isQuotable({ file, start, end }: SourceRange, { hide }: AnalyzablePlan): boolean {
+  const to = file.text.indexOf("\n", end);
+  const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);
+  return hide(lines) === lines && findSecrets(lines).length === 0;
+}
+
+function createSecretMasker(
+  sensitive: ReadonlySet<string>,
+  instances: readonly ResourceChange[],
+): StringMasker {
+  const plain = instances.flatMap(({ change, conn3x }) =>
+    [change.before, change.after, conn3x.existing].flatMap((object) =>
+      findSecrets(object).map(({ text }) => text),
+    ),
+  );
+  const hidden = createStringMasker(sensitiveValue);
+  for (const secret of new Set([...sensitive, ...plain]))
+    for (const form of listSecretEncodings(secret)) hidden.add(form);
+  return hidden;
+}

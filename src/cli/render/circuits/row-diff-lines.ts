@@ -1,0 +1,262 @@
+/**
+ * @module Renders the lines below a step's row in a plan. They show the settings and file contents that change, and
+ * omit derived attributes such as hashes.
+ */
+
+import type { PlannedChange } from "../../../engine/index.ts";
+import type { ChangeEffect } from "../../../engine/json/index.ts";
+import { displayName } from "../../../resources/framework/differences.ts";
+import { kinds } from "../../../resources/index.ts";
+import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
+import { isElements } from "../../../values/nested-values.ts";
+import { fromPlain } from "../../../values/plain-data.ts";
+import type { AttributeSchema } from "../../../values/schema/schema.ts";
+import { isNull, isUnknown, type Value } from "../../../values/value.ts";
+import { line, type PlanOutputLine } from "../plan-line.ts";
+import { valuesDiffer } from "../value-diff.ts";
+import { getEntries } from "../value-lines.ts";
+import { differenceLines, findRevertedDifferences } from "./host-differences.ts";
+import { toRedactedObject } from "./object-title.ts";
+import {
+  asString,
+  formatCompactValue,
+  hasHiddenValue,
+  isMultiLineText,
+  nullToUndefined,
+  renderHiddenContent,
+  settingLines,
+  textLines,
+} from "./setting-lines.ts";
+import { renderSourceFileDiff } from "./source-file-diff.ts";
+import { isWithheldByImport, renderUnstoredDifferences } from "./unstored-differences.ts";
+
+/** The settings that configure the connection or the engine instead of describing the managed object. */
+const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
+
+/**
+ * Returns the lines that appear below the row of a planned change.
+ * @param expand whether to show new file contents, scripts and details in full
+ */
+export function renderRowBody(
+  change: PlannedChange,
+  effect: ChangeEffect,
+  expand: boolean,
+): readonly PlanOutputLine[] {
+  const { before, after, decision } = change;
+  switch (effect) {
+    case "updated":
+      return [
+        ...renderChangedSettings(change, before, after, expand),
+        ...detailLines(change, before, expand),
+      ];
+    case "replaced":
+      return [...renderRowBody(change, "updated", expand), ...renderAdoptedReplacement(change)];
+    case "taken_over":
+      if (change.importing !== undefined) return renderRowBody(change, "updated", expand);
+      return decision.existing === undefined
+        ? []
+        : [
+            ...renderChangedSettings(change, decision.existing, after, expand),
+            ...detailLines(change, decision.existing, expand),
+          ];
+    case "new":
+      return [...renderNewObject(change, expand), ...detailLines(change, before, expand)];
+    case "runs":
+      return renderScripts(change, expand);
+    case "recorded":
+      return decision.action === "none" ? [] : renderChangedSettings(change, before, after, expand);
+    default:
+      return [];
+  }
+}
+
+/** The maximum number of kind-specific detail lines that are shown without `-expand`. */
+const maxDetailLines = 20;
+
+function detailLines(
+  { type, after }: PlannedChange,
+  before: Value,
+  expand: boolean,
+): readonly PlanOutputLine[] {
+  const details = kinds.get(type)?.shown?.details?.(toRedactedObject(before), toRedactedObject(after)) ?? [];
+  const shown = details
+    .slice(0, expand ? undefined : maxDetailLines)
+    .map(([sign, text]) => line(0, sign, text));
+  return shown.length === details.length
+    ? shown
+    : [...shown, line(0, " ", `(and ${details.length - shown.length} more)`)];
+}
+
+/**
+ * Renders the diff for a replacement whose new object, such as a file at the new path, already exists on the host and
+ * will be adopted.
+ */
+function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLine[] {
+  if (change.decision.found !== "different") return [];
+  const lines = renderRowBody(change, "taken_over", false).map((each) => ({
+    ...each,
+    depth: each.depth + 1,
+  }));
+  return [line(0, "~", "the replacement adopts an object that already exists"), ...lines];
+}
+
+/** Returns the names of the user-facing settings of a resource, in schema order. */
+function listConfigurableSettings({ type, after, before }: PlannedChange): readonly string[] {
+  const kind = kinds.get(type);
+  const object = isNull(after) ? before : after;
+  if (kind === undefined) return [...getEntries(object).keys()].filter((name) => !metaSettings.has(name));
+  const { attributes, blocks } = kind.schema;
+  return [
+    ...Object.entries(attributes).flatMap(([name, attribute]) => (isUserSetting(attribute) ? [name] : [])),
+    ...Object.keys(blocks),
+  ].filter((name) => !metaSettings.has(name) && !kind.shown?.hidden?.includes(name));
+}
+
+const isUserSetting = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
+  (required ?? false) || (optional ?? false) || writeOnly !== undefined;
+
+function renderChangedSettings(
+  change: PlannedChange,
+  before: Value,
+  after: Value,
+  expand: boolean,
+): readonly PlanOutputLine[] {
+  const [old, now] = [getEntries(before), getEntries(after)];
+  const kind = kinds.get(change.type);
+  const edited = listSettingsInReasons(change);
+  // Hide computed settings that the user did not change. They are "known after apply" only because the apply re-reads
+  // them from the host.
+  const isComputedOnApply = (name: string): boolean =>
+    !edited.has(name) &&
+    kind?.schema.attributes[name]?.computed === true &&
+    isUnknown(now.get(name) ?? before);
+  const settings = listConfigurableSettings(change);
+  const differing = settings.filter(
+    (name) => valuesDiffer(old.get(name), now.get(name)) && !isComputedOnApply(name),
+  );
+  // Drift in a file that is generated from the settings appears only in the `rendered` attribute.
+  if (differing.length === 0 && valuesDiffer(old.get("rendered"), now.get("rendered")))
+    differing.push("rendered");
+  // Skip the file diff for a replacement. `renderAdoptedReplacement` shows the content that will be overwritten.
+  const copied =
+    change.decision.action === "replace" && before === change.before
+      ? undefined
+      : renderSourceFileDiff(change);
+  const reverted = findRevertedDifferences(change, before);
+  const sentences = [...reverted.values()]
+    .flat()
+    .map(({ text, remedy }) => (remedy === undefined ? text : `${text} ${remedy}`));
+  const onlyOne = differing.length === 1 && reverted.size === 0;
+  const withheld = settings.filter((name) => isWithheldByImport(change, name));
+  return [
+    ...(copied === undefined ? withheld.map(() => withheldLine(change)) : []),
+    ...differenceLines(sentences, expand),
+    ...differing.flatMap((name) => {
+      if (reverted.has(name)) return [];
+      if (name === "content" && copied !== undefined) return [];
+      const names = listElementNames(old.get(kind?.shown?.names?.[name] ?? ""));
+      const layOut = (value: Value | undefined) =>
+        kind?.shown?.json?.includes(name) ? prettyPrintJson(value) : value;
+      const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
+      return names.length > 0
+        ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]
+        : settingLines(displayName(kind?.schema, name), layOut(old.get(name)), layOut(next), onlyOne);
+    }),
+    ...(copied ??
+      (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),
+    // Write-only values are not stored in the state, so the plan can show that they changed but cannot show a diff.
+    ...settings.flatMap((name) =>
+      kind?.schema.attributes[name]?.writeOnly !== undefined &&
+      edited.has(name) &&
+      ![...differing, ...withheld].includes(name)
+        ? [line(0, "~", `${name} (sensitive) changes`)]
+        : [],
+    ),
+  ];
+}
+
+/**
+ * Returns the placeholder line for an imported file whose content was not downloaded. The line includes the content's
+ * size if the plan has it.
+ */
+const withheldLine = ({ decision: { contents } }: PlannedChange): PlanOutputLine =>
+  contents === undefined
+    ? line(0, "-", "(current content not shown because only the file's owner can read it)")
+    : renderHiddenContent(contents.before);
+
+/** Returns the default value for a setting that is being unset, so that the plan shows the default instead of null. */
+function withDefaultValue(
+  attribute: AttributeSchema | undefined,
+  old: Value | undefined,
+  now: Value | undefined,
+): Value | undefined {
+  if (!attribute?.observed || attribute.default === undefined || nullToUndefined(now) !== undefined)
+    return now;
+  const defaultValue = fromPlain(attribute.default, attribute.type);
+  return valuesDiffer(old, defaultValue) ? defaultValue : now;
+}
+
+/** Pretty-prints a string value that contains JSON. Any other value is returned unchanged. */
+function prettyPrintJson(value: Value | undefined): Value | undefined {
+  if (typeof value?.data !== "string") return value;
+  const json = tryParseJson(value.data);
+  return json === undefined ? value : { ...value, data: jsonText(json, { indent: 2 }) };
+}
+
+/** Returns the names of the top-level settings that the reasons for a change refer to. */
+const listSettingsInReasons = ({ decision }: PlannedChange): ReadonlySet<string> =>
+  new Set(
+    decision.reasons.flatMap(({ paths = [] }) =>
+      paths.flatMap(([first]) => (first !== undefined && "attribute" in first ? [first.attribute] : [])),
+    ),
+  );
+
+const listElementNames = (list: Value | undefined): readonly string[] =>
+  list !== undefined && !containsAnyMark(list) && isElements(list.data)
+    ? list.data.map((each) => String(each.data))
+    : [];
+
+/**
+ * Returns the lines for a new object: its short settings on one line, followed by a preview of each multi-line setting.
+ */
+function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
+  const kind = kinds.get(change.type);
+  // Computed settings are only read from the host when the object is created, so there is no value to show.
+  const isComputedOnApply = (name: string, value: Value): boolean =>
+    isUnknown(value) && kind?.schema.attributes[name]?.computed === true;
+  const identitySettings = new Set<string>(
+    Object.entries(kind?.schema.attributes ?? {}).flatMap(([name, { identity }]) => (identity ? [name] : [])),
+  );
+  const values = listConfigurableSettings(change).flatMap((name): [string, Value][] => {
+    const value = nullToUndefined(getEntries(change.after).get(name));
+    // Omit `when = true`, which would otherwise clutter every step of a module that has a `when` condition.
+    if (name === "when" && value?.data === true) return [];
+    return value === undefined || identitySettings.has(name) || isComputedOnApply(name, value)
+      ? []
+      : [[name, value]];
+  });
+  const short: string[] = [];
+  const long: PlanOutputLine[] = [];
+  for (const [name, value] of values) {
+    const text = asString(value);
+    if (hasHiddenValue(value)) short.push(`${name} (sensitive)`);
+    else if (isMultiLineText(text)) long.push(...renderTextPreview(name, text!, expand));
+    else short.push(`${name} ${formatCompactValue(value)}`);
+  }
+  return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
+}
+
+/** Returns the lines of a multi-line command or script, which does not fit into its row. */
+function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
+  return ["run", "script"].flatMap((name) => {
+    const value = getEntries(change.after).get(name);
+    const text = hasHiddenValue(value) ? undefined : asString(value);
+    return isMultiLineText(text?.trimEnd()) ? textLines(text!, " ", expand) : [];
+  });
+}
+
+function renderTextPreview(name: string, text: string, expand: boolean): PlanOutputLine[] {
+  const label = name === "content" ? [] : [line(0, "+", name)];
+  return [...label, ...textLines(text, "+", expand).map((each) => ({ ...each, depth: label.length }))];
+}

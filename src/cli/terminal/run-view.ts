@@ -1,0 +1,167 @@
+/** @module Displays a run as human-readable text or as JSON lines. */
+
+import { version } from "../../core/index.ts";
+import { wrapToString } from "../../diagnostics/terminal-text.ts";
+import {
+  type ApplyOutcome,
+  type EventSink,
+  isComplete,
+  type Plan,
+  planHasChanges,
+} from "../../engine/index.ts";
+import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
+import { createUrnResolver } from "../../values/urn.ts";
+import type { CommandContext } from "../command.ts";
+import type { ParsedOptions } from "../command-line/option.ts";
+import type { RunSessionOption } from "../command-line/shared-options.ts";
+import { createUiLines } from "../json/ui-lines.ts";
+import { renderOutcome } from "../render/apply-outcome.ts";
+import { ApplyRecorder } from "../render/circuits/apply-results.ts";
+import { renderPlan } from "../render/plan.ts";
+import {
+  createRepeatedSkipDetector,
+  type ProgressOptions,
+  progressLine,
+  stillRunningLine,
+} from "../render/progress.ts";
+import { applyReport, planReport } from "../render/report.ts";
+import { outputText } from "../render/state.ts";
+import { createReporter, type DeduplicatingDiagnosticReporter } from "./diagnostic-reporter.ts";
+import { openLiveDisplay } from "./progress-display.ts";
+import type { ReportBuilderSetter } from "./report-output.ts";
+import { reportStillRunning } from "./still-running-reporter.ts";
+import type { Terminal } from "./terminal.ts";
+
+export interface RunOutputView {
+  readonly events: EventSink;
+  readonly report: DeduplicatingDiagnosticReporter;
+  /** The terminal to use for other output while the view is open. */
+  readonly terminal: Terminal;
+  planned(plan: Plan): void;
+  /** Notifies the view that the apply is starting. */
+  startApply(plan: Plan): void;
+  applied(plan: Plan, outcome: ApplyOutcome): void;
+  /** Stops the timers that display progress. */
+  close(): void;
+}
+
+type RunViewContext = Pick<CommandContext<RunSessionOption>, "terminal" | "options" | "engine">;
+
+/**
+ * Opens the JSON view if `-json` is set, and otherwise the text view.
+ * @param publish receives the report of the plan, and later the report of the apply
+ */
+export function openView(context: RunViewContext, publish: ReportBuilderSetter = () => {}): RunOutputView {
+  return context.options.flag("json") ? openJsonView(context) : openTextView(context, publish);
+}
+
+function openTextView(
+  { terminal: plain, options }: RunViewContext,
+  publish: ReportBuilderSetter,
+): RunOutputView {
+  const live = openLiveDisplay(plain);
+  const { terminal } = live;
+  const compact = options.flag("compact-warnings");
+  const report = createReporter(terminal, { compact });
+  const record = new ApplyRecorder();
+  const effects = new Map<string, ChangeEffect>();
+  let progress: ProgressOptions = { ...terminal, effects, format: getPlanFormat(options) };
+  const isRepetition = createRepeatedSkipDetector();
+  let reading = false;
+  let followsDiagnostic = false;
+  const print = (line: string | undefined): void => {
+    if (line === undefined) return;
+    // A blank line separates a progress line from a preceding diagnostic.
+    const shown = plain.live ? wrapToString(line, plain.width) : line;
+    terminal.out(followsDiagnostic ? `\n${shown}` : shown);
+    followsDiagnostic = false;
+  };
+  const still = reportStillRunning((event, elapsed) => print(stillRunningLine(event, elapsed, progress)));
+  return {
+    report,
+    terminal,
+    events(event) {
+      record.event(event);
+      live.events(event);
+      still.events(event);
+      if (event.kind === "diagnostic") {
+        report([event.diagnostic]);
+        followsDiagnostic = true;
+      }
+      // Print a single message, because a line for each read would flood the output.
+      if (event.kind === "refresh_start" && !reading) {
+        reading = true;
+        terminal.out("Reading the hosts...\n");
+      }
+      if (isRepetition(event)) return;
+      print(progressLine(event, progress));
+    },
+    planned(plan) {
+      publish(() => planReport(plan));
+      terminal.out(
+        renderPlan(plan, {
+          ...terminal,
+          format: getPlanFormat(options),
+          expand: options.flag("expand"),
+          replaceSteps: options.flag("show-replace-steps"),
+        }),
+      );
+    },
+    startApply(plan) {
+      if (planHasChanges(plan)) terminal.out("\n");
+      live.setPlan(plan);
+      progress = { ...progress, instances: plan.changes };
+      if (getPlanFormat(options) === "circuits")
+        for (const change of plan.changes) effects.set(change.address, classifyEffect(change));
+    },
+    applied(plan, outcome) {
+      live.close();
+      still.close();
+      const results = record.results(plan, outcome);
+      publish(() => applyReport(plan, outcome, results));
+      terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: getPlanFormat(options) }));
+      // As in OpenTofu, outputs are not shown after a failure.
+      if (isComplete(outcome) && outcome.outputs.size > 0)
+        terminal.out(`\nOutputs:\n\n${outputText(outcome.outputs)}`);
+    },
+    close() {
+      live.close();
+      still.close();
+    },
+  };
+}
+
+/**
+ * Returns the format for plans and progress. `-show-replace-steps` implies the resources format, because replacement
+ * operations belong to resources.
+ */
+const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "resources" =>
+  options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
+    ? "resources"
+    : "circuits";
+
+function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
+  const lines = createUiLines(createUrnResolver(engine.workspace()));
+  const still = reportStillRunning(({ subject, action }, elapsed) =>
+    terminal.json(lines.progress(subject, action, elapsed)),
+  );
+  const write: DeduplicatingDiagnosticReporter = (diagnostics) => {
+    for (const diagnostic of diagnostics) terminal.json(lines.diagnostic(diagnostic));
+  };
+  const report = createReporter({ report: write }, { each: true });
+  terminal.json(lines.version(version));
+  return {
+    report,
+    terminal: { ...terminal, report },
+    events(event) {
+      if (event.kind === "diagnostic") report([event.diagnostic]);
+      still.events(event);
+      const line = lines.event(event);
+      if (line !== undefined) terminal.json(line);
+    },
+    planned: (plan) => terminal.json(lines.plan(plan)),
+    startApply: () => {},
+    applied: (plan, outcome) => terminal.json(lines.outcome(plan, outcome)),
+    close: still.close,
+  };
+}

@@ -1,0 +1,108 @@
+/**
+ * @module Implements `notify` for module calls. The handler's trigger is a flat list with the revision of every step
+ * that the module runs on the host (rule C7). The list contains no names, so renaming a host, step or module does not
+ * trigger the handler.
+ */
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
+import { resourceName } from "../generated-names.ts";
+import { buildInstancesOnHost } from "../lower/step-instances.ts";
+import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import { resolveForAllHosts } from "./call-scope.ts";
+import { changesOutput } from "./module-interface-names.ts";
+
+/**
+ * The expressions that a handler uses to detect changes on one host. `revisions` lists the revision of each step.
+ * `applied` is true if any of the steps is enabled, or was enabled before its `when` became false.
+ */
+type ModuleTriggerExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
+
+/**
+ * Builds the expressions that a handler uses to detect changes on one host. They cover every step and module call in
+ * the given circuits.
+ *
+ * @param host an expression for the host name
+ */
+export function buildCircuitChanges(
+  host: Expression,
+  circuits: readonly CircuitDeclaration[],
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
+  const all = circuits.flatMap((circuit) => [
+    ...circuit.steps.map((step) => buildStepChanges(host, step, circuit, build)),
+    ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
+  ]);
+  const flat = (part: keyof ModuleTriggerExpressions) =>
+    build.call("flatten", build.tuple(all.map((one) => one[part])));
+  return {
+    revisions: build.call("compact", flat("revisions")),
+    applied: build.call("anytrue", flat("applied")),
+  };
+}
+
+/**
+ * Builds the expressions that a handler uses to detect whether a module changed a host. They cover every instance of
+ * the module call.
+ *
+ * @param host an expression for the host name
+ */
+export function buildCallChanges(
+  host: Expression,
+  call: ModuleCallDeclaration,
+  circuit: CircuitDeclaration,
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
+  const module = build.path("module", resourceName(circuit.name, call.name));
+  const of = (instance: Expression, part: keyof ModuleTriggerExpressions) =>
+    build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
+  if (call.forEach === undefined)
+    return { revisions: of(module, "revisions"), applied: of(module, "applied") };
+  // Iterate over the `for_each` value, because a reference to the whole module would depend on its outputs for every
+  // host. Errors in `for_each` are ignored here, since they are reported when the call itself is compiled.
+  const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
+  const each = (part: keyof ModuleTriggerExpressions) =>
+    build.forTuple({
+      keyName: "key",
+      valueName: "value",
+      collection,
+      value: of(build.index(module, build.path("key")), part),
+    });
+  return {
+    revisions: build.call("flatten", each("revisions")),
+    applied: build.call("anytrue", each("applied")),
+  };
+}
+
+/**
+ * Builds the expressions that detect whether a step changed a host. They are lists if the step sets `for_each`.
+ *
+ * The step may have no instance on the host, for example because of `run_once` or `-target`.
+ */
+function buildStepChanges(
+  host: Expression,
+  step: StepDeclaration,
+  circuit: CircuitDeclaration,
+  build: SyntaxNodeBuilder,
+): ModuleTriggerExpressions {
+  const instances = buildInstancesOnHost(
+    { ...step, runOnce: false },
+    { circuit, hostName: () => host },
+    build,
+  );
+  const mapInstances = (value: (instance: Expression) => Expression, absent: Expression): Expression =>
+    step.forEach === undefined
+      ? build.call("try", value(instances), absent)
+      : build.forTuple({
+          valueName: "instance",
+          collection: instances,
+          value: value(build.path("instance")),
+        });
+  return {
+    revisions: mapInstances((instance) => build.attributeOf(instance, "revision"), build.string("")),
+    applied: mapInstances(
+      // The `applied` attribute is null if the step has no `when` argument.
+      (instance) => build.call("coalesce", build.attributeOf(instance, "applied"), build.keyword(true)),
+      build.keyword(false),
+    ),
+  };
+}

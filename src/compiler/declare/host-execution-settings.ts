@@ -1,0 +1,77 @@
+/**
+ * @module Reads the settings that control how a circuit is applied across its hosts: `rollout`, `order`, `on_failure`,
+ * `on_host_gone` and `on_unreachable`.
+ */
+
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import { checkDuration, checkHostCount } from "../check/literal-values.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
+import type { Rollout } from "../model.ts";
+import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
+import type { HostExecutionSettings } from "./declaration.ts";
+
+const rolloutSettings = ["batch", "max_failures", "pause", "first"];
+
+export const fleetAttributes: readonly string[] = ["order", "on_failure", "on_host_gone", "on_unreachable"];
+
+export function declareFleet(
+  { attributes, blocks }: BlockBodyContent,
+  report: DiagnosticCallback,
+): HostExecutionSettings {
+  const rollout = readSingleBlock(
+    blocks.filter((block) => block.type === "rollout"),
+    "a circuit",
+    report,
+  );
+  return {
+    rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
+    order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
+    onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
+    onHostGone: readKeyword(attributes.get("on_host_gone"), ["fail", "forget"], report) ?? "fail",
+    ...(readKeyword(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
+      skipsUnreachable: true,
+    }),
+  };
+}
+
+function declareRollout(block: Block, report: DiagnosticCallback): Rollout {
+  const { attributes } = readBody(
+    block.body,
+    { where: "rollout", attributes: rolloutSettings, nullable: rolloutSettings, blocks: [] },
+    report,
+  );
+  const [batch, maxFailures, pause, first] = rolloutSettings.map((name) => attributes.get(name)?.expression);
+  // Validate an empty list as if it were a single batch size, so that `batch = []` is rejected.
+  const sizes = batch?.kind === "tuple" && batch.items.length > 0 ? batch.items : [batch];
+  for (const size of sizes) checkHostCount(size, 1, report);
+  checkHostCount(maxFailures, 0, report);
+  checkDuration(pause, report);
+  return { batch, maxFailures, pause, first };
+}
+
+/**
+ * Reads a setting that must be one of a few literal strings. It cannot be an expression because it controls the
+ * execution order.
+ */
+function readKeyword<W extends string>(
+  attribute: Attribute | undefined,
+  words: readonly W[],
+  report: DiagnosticCallback,
+): W | undefined {
+  if (attribute === undefined) return undefined;
+  const text = literalString(attribute.expression);
+  const word = words.find((one) => one === text);
+  if (word === undefined) {
+    report(
+      errorDiagnostic(
+        "invalid-keyword",
+        `Invalid value for "${attribute.name}"`,
+        `The value must be the literal string ${words.map((one) => `"${one}"`).join(" or ")}.`,
+        { range: attribute.expression },
+      ),
+    );
+  }
+  return word;
+}

@@ -1,0 +1,61 @@
+/** @module Defines the names of generated resources and local values, and validates the names that users choose. */
+
+import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { quoted } from "../diagnostics/quote-names.ts";
+import type { SourceRange } from "../diagnostics/source.ts";
+import { isIdentifier } from "../values/lexical-rules.ts";
+
+/**
+ * Returns the name of the resource or module call that a step, handler or module compiles to, such as `web__config`.
+ */
+export const resourceName = (circuit: string, member: string): string => `${circuit}__${member}`;
+
+/**
+ * Splits a name such as `web__config` into the circuit name and the step, handler or module name. Returns undefined if
+ * the name does not have that form.
+ */
+export function splitResourceName(
+  name: string,
+): { readonly circuit: string; readonly member: string } | undefined {
+  const at = name.indexOf("__");
+  return at <= 0 ? undefined : { circuit: name.slice(0, at), member: name.slice(at + 2) };
+}
+
+/**
+ * The type of the resource that provides `host.facts`. The compiler adds this resource, and it cannot be used as a
+ * step.
+ */
+export const factsType = "conn3x_facts";
+
+/** Returns the name of the generated local value that holds the hosts of a circuit. */
+export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
+
+/** The name of the generated local value that holds all hosts passed to a module by the calling circuit. */
+export const inheritedHostsLocalName = "conn3x_hosts";
+
+/** Checks whether a name has the form of a generated local value that holds hosts. */
+export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$/.test(name);
+
+/**
+ * Validates the name of a circuit, step, handler or module. Returns an error, or undefined if the name is valid.
+ *
+ * A resource name `CIRCUIT__MEMBER` must split unambiguously. Therefore no name may contain a double underscore, and a
+ * circuit name may not end with an underscore.
+ */
+export function validateName(
+  role: "circuit" | "step" | "handler" | "module",
+  name: string,
+  range: SourceRange,
+): Diagnostic | undefined {
+  const problem = !isIdentifier(name)
+    ? "A name must start with a letter or underscore and may contain only letters, digits, underscores and dashes."
+    : name.includes("__")
+      ? "A name cannot contain a double underscore, because it separates the circuit name from the step name in resource names. " +
+        `Use a single underscore: ${quoted(name.replace(/__+/g, "_"))}.`
+      : role === "circuit" && name.endsWith("_")
+        ? "A circuit name cannot end with an underscore, because a double underscore follows it in resource names."
+        : undefined;
+  return problem === undefined
+    ? undefined
+    : errorDiagnostic("invalid-name", `Invalid ${role} name ${quoted(name)}`, problem, { range });
+}

@@ -1,0 +1,328 @@
+/**
+ * @module Lowers a step or handler to a resource.
+ */
+
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
+import { checkSettings } from "../check/settings.ts";
+import {
+  type CircuitDeclaration,
+  getAnnotations,
+  type HandlerDeclaration,
+  type KindDeclaration,
+  type StepDeclaration,
+  type StepOrModuleCall,
+} from "../declare/declaration.ts";
+import { checkDrift } from "../declare/drift.ts";
+import { resolveRunOn } from "../declare/run-on.ts";
+import { hostsLocalName, resourceName } from "../generated-names.ts";
+import type { NormalisedHosts } from "../hosts/hosts.ts";
+import { literalKeys } from "../hosts/literal-expressions.ts";
+import { buildLoginBlock, circuitHostTarget, type LoginTargetHost } from "../hosts/login.ts";
+import type { CircuitSecrets } from "../hosts/secrets.ts";
+import type { Resource, ResourceOrigin } from "../model.ts";
+import { buildFirstHost } from "./host-order.ts";
+import { withIgnoredSettings } from "./ignored-settings.ts";
+import { buildLaterRemovals } from "./later-package-removals.ts";
+import { buildManagedPaths, type CircuitWithFacts } from "./managed-paths.ts";
+import { resolveBody, resolveExpression } from "./resolve-references.ts";
+import {
+  type CircuitNameScope,
+  createForEachScope,
+  createHostKeyScope,
+  createHostScope,
+  indexEarlierMembers,
+} from "./scope.ts";
+import { buildAt } from "./syntax-builder.ts";
+import { buildHandlerCondition, buildTriggerEntry } from "./triggers.ts";
+
+export interface LoweringContext {
+  readonly circuit: CircuitDeclaration;
+  readonly hosts: NormalisedHosts;
+  readonly facts: CircuitNameScope["facts"];
+  readonly secrets: CircuitSecrets;
+  /** The other circuits of the configuration, with the facts that their steps may refer to. */
+  readonly otherCircuits: () => readonly CircuitWithFacts[];
+  readonly report: DiagnosticCallback;
+}
+
+/** The position of a step, handler or module call in its circuit's execution order. */
+export interface ExecutionOrderPosition {
+  /** The steps and module calls that run earlier in the circuit. */
+  readonly earlier: readonly StepOrModuleCall[];
+  /** The addresses for the generated `depends_on` argument. */
+  readonly dependsOn: readonly string[];
+}
+
+const misplacedAdvice = {
+  ssh: 'The "ssh" block belongs directly in the step or handler. Move it up one level.',
+  when: 'The "when" argument belongs directly in the step. Move it up one level.',
+  drift: 'The "drift" block belongs directly in the step. Move it up one level.',
+  skipped: "Conn3x computes this attribute. Remove it.",
+  applied: "Conn3x computes this attribute. Remove it.",
+  managed: "Conn3x generates this setting from the paths that other steps manage on the host. Remove it.",
+  removed_later: "Conn3x generates this setting from the packages that later steps remove. Remove it.",
+  id: "Conn3x computes this attribute. Remove it.",
+  revision: "Conn3x computes this attribute. Remove it.",
+};
+
+/**
+ * Compiles a step to a resource. Returns undefined if its resource type is invalid, which has already been reported.
+ */
+export function lowerStep(
+  step: StepDeclaration,
+  position: ExecutionOrderPosition,
+  context: LoweringContext,
+): Resource | undefined {
+  const { kind, settings } = step;
+  if (kind === undefined || settings === undefined) return undefined;
+  const { circuit, hosts, report } = context;
+  const setting = createScopeBase(context, `step "${step.name}"`, position);
+  const scope = step.forEach === undefined ? createHostScope(setting) : createHostKeyScope(setting);
+  const written = withOnRemove(settings.body, step, kind, report);
+  const body = checkSettings(
+    written,
+    kind.schema,
+    { blockName: kind.name, block: settings, misplacedAdvice },
+    report,
+  );
+  const drift = withIgnoredSettings(
+    step.drift && checkDrift(step.drift, kind, report),
+    step.lifecycle,
+    kind.schema,
+  );
+  const host =
+    step.runOn === undefined
+      ? circuitHostTarget(hosts, scope.host)
+      : resolveRunOn(step.runOn, hosts, scope, report);
+  const resolved = resolveBody(
+    withStepSettings(body, buildStepCondition(step, circuit), drift),
+    scope,
+    report,
+  );
+  const resolveOptional = (written: Expression | undefined) =>
+    written && resolveExpression(written, scope, report);
+  return {
+    ...buildResourceIdentity(circuit, step, kind, {
+      role: "step",
+      ownKeys: step.forEach !== undefined,
+      literalKeys: step.forEach && literalKeys(step.forEach),
+      runOnce: step.runOnce,
+      runOn: resolveOptional(step.runOn),
+      retries: step.retries && {
+        attempts: resolveOptional(step.retries.attempts),
+        interval: resolveOptional(step.retries.interval),
+      },
+      ignoreErrors: resolveOptional(step.ignoreErrors),
+      ...(step.tags.length === 0 ? {} : { tags: step.tags }),
+    }),
+    forEach: buildForEach(step, setting, context),
+    body: withLogin(withCrossStepArgument(resolved, step, scope, context), step, host, scope, context),
+    dependsOn: position.dependsOn,
+    lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
+  };
+}
+
+/**
+ * Returns a step's `when` argument. Inside a module, it is combined with the `when` of the module call, so even an
+ * unconditional step gets a condition.
+ */
+function buildStepCondition(
+  { when, nameRange }: StepDeclaration,
+  { isCalled }: CircuitDeclaration,
+): Attribute | undefined {
+  if (!isCalled) return when;
+  const build = buildAt(when?.expression ?? nameRange);
+  return build.attribute(
+    "when",
+    combineWithCallerCondition(when?.expression, build.path("host", "name"), build),
+  );
+}
+
+/**
+ * Adds an argument that is derived from other steps, if one applies. This is either `managed` (the paths that `purge`
+ * and `recurse` must skip) or `removed_later` (the packages that later steps remove).
+ */
+function withCrossStepArgument(
+  body: HclBody,
+  step: StepDeclaration,
+  scope: CircuitNameScope,
+  context: LoweringContext,
+): HclBody {
+  const found = buildManagedPaths(step, scope, context) ?? buildLaterRemovals(step, scope, context.circuit);
+  return found === undefined ? body : withAttribute(body, found);
+}
+
+/** Builds the `for_each` of a step's resource, with one element for each host or for each pair of host and key. */
+function buildForEach(
+  step: StepDeclaration,
+  setting: ReturnType<typeof createScopeBase>,
+  { circuit, report }: LoweringContext,
+): Expression {
+  const build = buildAt(step.nameRange);
+  const hosts = step.runOnce
+    ? buildFirstHost(circuit, build)
+    : build.path("local", hostsLocalName(circuit.name));
+  if (step.forEach === undefined) return hosts;
+  return buildHostKeyPairs(hosts, resolveExpression(step.forEach, createForEachScope(setting), report));
+}
+
+/** Copies the step's `when` argument and `drift` block into the body of the generated resource. */
+function withStepSettings(body: HclBody, when: Attribute | undefined, drift: Block | undefined): HclBody {
+  return {
+    ...body,
+    items: [...(when === undefined ? [] : [when]), ...body.items, ...(drift === undefined ? [] : [drift])],
+  };
+}
+
+/**
+ * Lowers a handler to a resource. Returns undefined if the handler has no valid kind.
+ *
+ * @param notifying the steps and module calls that notify the handler, in execution order
+ */
+export function lowerHandler(
+  handler: HandlerDeclaration,
+  notifying: readonly StepOrModuleCall[],
+  position: ExecutionOrderPosition,
+  context: LoweringContext,
+): Resource | undefined {
+  const { kind, settings } = handler;
+  if (kind === undefined || settings === undefined) return undefined;
+  const { circuit, hosts, report } = context;
+  const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
+  const advice = { ...misplacedAdvice, triggers: "A handler is triggered by the steps that notify it." };
+  const setting = { blockName: kind.name, block: settings, misplacedAdvice: advice };
+  const written = checkSettings(settings.body, kind.schema, setting, report);
+  const build = buildAt(handler.nameRange);
+  const triggers = build.attribute(
+    "triggers",
+    build.tuple(notifying.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? [])),
+  );
+  const resolved = withAttribute(resolveBody(written, scope, report), triggers);
+  const condition = buildHandlerCondition(circuit, notifying, handler);
+  const body =
+    condition === undefined ? resolved : prependAttribute(resolved, build.attribute("when", condition));
+  return {
+    ...buildResourceIdentity(circuit, handler, kind, { role: "handler", ownKeys: false }),
+    forEach: build.path("local", hostsLocalName(circuit.name)),
+    body: withLogin(body, handler, circuitHostTarget(hosts, scope.host), scope, context),
+    dependsOn: position.dependsOn,
+    lifecycle: undefined,
+  };
+}
+
+const createScopeBase = (
+  { circuit, facts }: LoweringContext,
+  where: string,
+  position: ExecutionOrderPosition,
+) => ({
+  circuit,
+  facts,
+  where,
+  ...indexEarlierMembers(position.earlier),
+});
+
+function buildResourceIdentity(
+  circuit: CircuitDeclaration,
+  member: StepDeclaration | HandlerDeclaration,
+  kind: KindDeclaration,
+  origin: Omit<ResourceOrigin, "circuit" | "member" | "kind">,
+) {
+  const name = resourceName(circuit.name, member.name);
+  return {
+    type: kind.type,
+    name,
+    address: `${kind.type}.${name}`,
+    count: undefined,
+    origin: {
+      circuit: circuit.name,
+      member: member.name,
+      kind: kind.name,
+      ...getAnnotations(member),
+      ...origin,
+    },
+    range: member.block.header,
+  };
+}
+
+/** Builds a map from `HOST/KEY` to `{ host, key, value }` for each host and each key of the step's `for_each`. */
+function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
+  const build = buildAt(own);
+  const perHost = build.forObject({
+    keyName: "key",
+    valueName: "value",
+    collection: own,
+    key: build.template(build.path("host", "name"), "/", build.path("key")),
+    value: build.object({ host: build.path("host"), key: build.path("key"), value: build.path("value") }),
+  });
+  return build.spread("merge", build.forTuple({ valueName: "host", collection: hosts, value: perHost }));
+}
+
+/**
+ * Copies the step's `on_remove` argument into the resource body. Reports an error if the resource type does not support
+ * it, or if the nested block (such as `file`) also sets it.
+ */
+function withOnRemove(
+  body: HclBody,
+  step: StepDeclaration,
+  kind: KindDeclaration,
+  report: DiagnosticCallback,
+): HclBody {
+  const { onRemove } = step;
+  if (onRemove === undefined) return body;
+  if (!Object.hasOwn(kind.schema.attributes, onRemove.name)) {
+    report(unsupportedOnRemoveError(onRemove, kind));
+    return body;
+  }
+  for (const item of body.items) {
+    if (item.kind !== "attribute" || item.name !== onRemove.name) continue;
+    report(duplicateOnRemoveError(item));
+    return body;
+  }
+  return withAttribute(body, onRemove);
+}
+
+const prependAttribute = (body: HclBody, attribute: Attribute): HclBody => ({
+  ...body,
+  items: [attribute, ...body.items],
+});
+
+/** Inserts an argument after the last existing argument of a body. */
+function withAttribute(body: HclBody, attribute: Attribute): HclBody {
+  const last = body.items.findLastIndex((item) => item.kind === "attribute");
+  return { ...body, items: body.items.toSpliced(last + 1, 0, attribute) };
+}
+
+function withLogin(
+  body: HclBody,
+  member: StepDeclaration | HandlerDeclaration,
+  host: LoginTargetHost,
+  scope: CircuitNameScope,
+  { circuit, secrets, report }: LoweringContext,
+): HclBody {
+  const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
+  const sources = { member: member.ssh, host, circuit: circuit.ssh };
+  const entry = secrets.entry(member, sources, scope, buildAt(origin));
+  const login: Block = buildLoginBlock(sources, entry, scope, origin, report);
+  return { ...body, items: [...body.items, login] };
+}
+
+const unsupportedOnRemoveError = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
+  errorDiagnostic(
+    "unsupported-on-remove",
+    `"on_remove" is not supported for "${kind.name}"`,
+    "Removing a step of this kind never changes the host. Remove the argument.",
+    { range: onRemove.nameRange },
+  );
+
+const duplicateOnRemoveError = (second: Attribute): Diagnostic =>
+  errorDiagnostic(
+    "duplicate-setting",
+    'Duplicate setting "on_remove"',
+    "The enclosing step already sets on_remove. Remove it from the kind block.",
+    {
+      range: second.nameRange,
+    },
+  );

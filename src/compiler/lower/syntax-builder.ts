@@ -1,0 +1,166 @@
+/**
+ * @module Builds syntax tree nodes. All nodes from one builder share a source range, so that a diagnostic about a
+ * generated node points to the user's source.
+ */
+import type { SourceRange } from "../../diagnostics/source.ts";
+import type {
+  Attribute,
+  Block,
+  Expression,
+  ForExpression,
+  HclBody,
+  ObjectExpression,
+  TemplateExpression,
+  TemplatePart,
+} from "../../lang/hcl/syntax-tree.ts";
+import { invalidExpressionAt } from "../../lang/hcl/syntax-tree.ts";
+
+const noStrip = { left: false, right: false };
+
+/** A factory for syntax tree nodes that all have the same source range. */
+export interface SyntaxNodeBuilder {
+  /** Builds a reference such as `each.value.address` from a root name and attribute names. */
+  path(root: string, ...attributes: readonly string[]): Expression;
+  attributeOf(object: Expression, name: string): Expression;
+  index(collection: Expression, key: Expression): Expression;
+  string(text: string): TemplateExpression;
+  /** Builds a quoted template, in which strings become literal parts and expressions become interpolations. */
+  template(...parts: readonly (string | Expression)[]): TemplateExpression;
+  number(value: number): Expression;
+  keyword(value: boolean): Expression;
+  /** Builds the literal `null`. */
+  nullValue(): Expression;
+  /** Builds a placeholder with an unknown value, which replaces an expression whose error has been reported. */
+  broken(): Expression;
+  not(operand: Expression): Expression;
+  equal(left: Expression, right: Expression): Expression;
+  conditional(condition: Expression, then: Expression, otherwise: Expression): Expression;
+  tuple(items: readonly Expression[]): Expression;
+  /** Builds an object whose keys are bare names. */
+  object(items: Readonly<Record<string, Expression>>): ObjectExpression;
+  call(name: string, ...args: readonly Expression[]): Expression;
+  /** Builds a function call with an expanded argument: `name(list...)`. */
+  spread(name: string, list: Expression): Expression;
+  parentheses(inner: Expression): Expression;
+  forObject(parts: ForExpressionParts & { readonly key: Expression }): Expression;
+  forTuple(parts: ForExpressionParts): Expression;
+  /**
+   * Builds an expression with two equivalent forms. The embedded engine evaluates the first, and the emitters print the
+   * second.
+   */
+  dualForm(meaning: Expression, written: Expression): Expression;
+  attribute(name: string, expression: Expression): Attribute;
+  block(type: string, items: readonly (Attribute | Block)[]): Block;
+  body(items: readonly (Attribute | Block)[]): HclBody;
+}
+
+export interface ForExpressionParts {
+  readonly keyName?: string;
+  readonly valueName: string;
+  readonly collection: Expression;
+  readonly value: Expression;
+  readonly condition?: Expression;
+}
+
+/** Creates a builder whose nodes all have the source range of `origin`. */
+export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
+  const at: SourceRange = { file: origin.file, start: origin.start, end: origin.end };
+  const attributeOf = (object: Expression, name: string): Expression => attributeAccess(at, object, name);
+  const template = (...parts: readonly (string | Expression)[]): TemplateExpression =>
+    quotedTemplate(at, parts);
+  const body = (items: readonly (Attribute | Block)[]): HclBody => ({ items, ...at });
+  return {
+    path: (root, ...attributes) =>
+      attributes.reduce<Expression>(attributeOf, { kind: "variable", name: root, ...at }),
+    attributeOf,
+    index: (collection, key) => ({ kind: "index", collection, key, legacy: false, ...at }),
+    string: (text) => (text === "" ? template() : template(text)),
+    template,
+    number: (value) => ({ kind: "number", text: String(value), ...at }),
+    not: (operand) => ({ kind: "unary", operator: "!", operand, ...at }),
+    equal: (left, right) => ({ kind: "binary", operator: "==", left, right, ...at }),
+    broken: () => invalidExpressionAt(at),
+    keyword: (value) => ({ kind: "keyword", value, ...at }),
+    nullValue: () => ({ kind: "keyword", value: null, ...at }),
+    conditional: (condition, then, otherwise) => ({
+      kind: "conditional",
+      condition,
+      then,
+      otherwise,
+      ...at,
+    }),
+    tuple: (items) => ({ kind: "tuple", items, ...at }),
+    object: (items) => objectExpression(at, items),
+    call: (name, ...args) => call(at, name, args, false),
+    spread: (name, list) => call(at, name, [list], true),
+    parentheses: (inner) => ({ kind: "parentheses", inner, ...at }),
+    forObject: (parts) => forExpression(at, parts, parts.key),
+    forTuple: (parts) => forExpression(at, parts, undefined),
+    dualForm: (meaning, written) => ({ kind: "meant", meaning, written, ...at }),
+    attribute: (name, expression) => ({ kind: "attribute", name, nameRange: at, expression, ...at }),
+    block: (type, items) => unlabelledBlock(at, type, body(items)),
+    body,
+  };
+}
+
+const attributeAccess = (at: SourceRange, object: Expression, name: string): Expression => ({
+  kind: "attributeAccess",
+  object,
+  name,
+  nameRange: at,
+  ...at,
+});
+
+const quotedTemplate = (at: SourceRange, parts: readonly (string | Expression)[]): TemplateExpression => ({
+  kind: "template",
+  form: "quoted",
+  parts: parts.map(
+    (part): TemplatePart =>
+      typeof part === "string"
+        ? { kind: "literal", value: part, ...at }
+        : { kind: "interpolation", expression: part, strip: noStrip, ...at },
+  ),
+  ...at,
+});
+
+const objectExpression = (
+  at: SourceRange,
+  items: Readonly<Record<string, Expression>>,
+): ObjectExpression => ({
+  kind: "object",
+  items: Object.entries(items).map(([name, value]) => ({ key: { kind: "variable", name, ...at }, value })),
+  ...at,
+});
+
+const call = (
+  at: SourceRange,
+  name: string,
+  args: readonly Expression[],
+  expandFinal: boolean,
+): Expression => ({ kind: "call", name, nameRange: at, args, expandFinal, ...at });
+
+const forExpression = (
+  at: SourceRange,
+  parts: ForExpressionParts,
+  key: Expression | undefined,
+): ForExpression => ({
+  kind: "for",
+  keyName: parts.keyName,
+  valueName: parts.valueName,
+  collection: parts.collection,
+  key,
+  value: parts.value,
+  condition: parts.condition,
+  grouped: false,
+  ...at,
+});
+
+const unlabelledBlock = (at: SourceRange, type: string, body: HclBody): Block => ({
+  kind: "block",
+  type,
+  typeRange: at,
+  labels: [],
+  header: at,
+  body,
+  ...at,
+});

@@ -1,0 +1,238 @@
+/**
+ * @module Reads a configuration directory.
+ */
+import { readdir, realpath, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { SourceFile } from "../../diagnostics/source.ts";
+import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
+import type { Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { checkConfiguredPath, grantAccess } from "../../platform/files/file-access-boundary.ts";
+import { readRegular } from "../../platform/files/read-regular.ts";
+import { compileSources } from "../compile.ts";
+import type { KindRegistry } from "../declare/declaration.ts";
+import type { Configuration } from "../model.ts";
+import { readHeader } from "../outputs/generated-file-header.ts";
+import { getSourceType, isOverride, selectSourceNames } from "./configuration-files.ts";
+import {
+  checkReadyMade,
+  findSourceExpression,
+  isLocalSource,
+  readModuleSource,
+  readyMadeDirectory,
+  readyMadeName,
+  toCompiledSource,
+} from "./module-source.ts";
+import { parseSources } from "./parse-sources.ts";
+
+export interface ConfigurationLoadOptions {
+  readonly kinds: KindRegistry;
+  /** Whether a directory without configuration files is accepted. The default is false. */
+  readonly mayBeEmpty?: boolean;
+}
+
+/**
+ * Reads and compiles a configuration directory and the local modules that it calls. It does not throw: all problems are
+ * returned in the diagnostics of the result.
+ *
+ * @param directory the directory as the user specified it. File names in diagnostics start with this path.
+ */
+export const loadConfiguration = (
+  directory: string,
+  options: ConfigurationLoadOptions,
+): Promise<Configuration> => loadDirectory(directory, [], { ...options, modules: new Map() });
+
+interface ConfigurationLoader extends ConfigurationLoadOptions {
+  /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
+  readonly modules: Map<string, Promise<Configuration>>;
+}
+
+/**
+ * Loads one directory and, recursively, its local modules.
+ *
+ * @param callers the real paths of the calling directories, which are used to detect recursive calls
+ */
+async function loadDirectory(
+  directory: string,
+  callers: readonly string[],
+  loader: ConfigurationLoader,
+): Promise<Configuration> {
+  const { kinds } = loader;
+  const isModule = callers.length > 0;
+  const { files, diagnostics, incomplete } = await readSources(
+    directory,
+    isModule || loader.mayBeEmpty === true,
+  );
+  const parsed = parseSources(files, kinds);
+  const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
+  const modules = new Map<string, Configuration>();
+  for (const block of parsed.sources.flatMap(({ body }) => findModuleBlocks(body))) {
+    const source = readModuleSource(block);
+    if (source === undefined || !isLocalSource(source) || modules.has(source)) continue;
+    const [name, target] = [readyMadeName(source), join(directory, toCompiledSource(source))];
+    const loaded = await (name === undefined
+      ? loadModule(target, block, trail, loader)
+      : loadReadyMade(name, target, block, trail, loader));
+    if ("problem" in loaded) diagnostics.push(loaded.problem);
+    else modules.set(source, loaded.configuration);
+  }
+  // A value that is passed to a module's sensitive variable must also be hidden in source excerpts of the calling file.
+  for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
+  return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule });
+}
+
+const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
+  [...variables.values()].filter((one) => one.sensitive || one.ephemeral).map(({ name }) => name);
+
+type LoadedModule = { readonly configuration: Configuration } | { readonly problem: Diagnostic };
+
+/**
+ * Loads a ready-made circuit from the installed package.
+ *
+ * @param directory the directory for its compiled files. They cannot be written to the package, which is shared and may
+ *   be read-only.
+ */
+async function loadReadyMade(
+  name: string,
+  directory: string,
+  block: Block,
+  trail: readonly string[],
+  loader: ConfigurationLoader,
+): Promise<LoadedModule> {
+  const problem = await checkReadyMade(name, findSourceExpression(block));
+  if (problem !== undefined) return { problem };
+  grantAccess(readyMadeDirectory("."), "read", "directory");
+  return { configuration: { ...(await loadDirectory(readyMadeDirectory(name), trail, loader)), directory } };
+}
+
+async function loadModule(
+  directory: string,
+  block: Block,
+  trail: readonly string[],
+  loader: ConfigurationLoader,
+): Promise<LoadedModule> {
+  const range = findSourceExpression(block) ?? block.header;
+  try {
+    checkConfiguredPath(directory, "read");
+  } catch (error) {
+    return { problem: { ...unreadableFileError(directory, error), range } };
+  }
+  const path = await realpath(directory).catch(() => undefined);
+  if (path === undefined || !(await stat(path)).isDirectory()) {
+    const detail = `The directory ${directory} does not exist. A module source is relative to the directory of the calling module.`;
+    return { problem: errorDiagnostic("module-not-found", "Module not found", detail, { range }) };
+  }
+  if (trail.includes(path)) {
+    const detail = `The module in ${directory} calls itself, directly or through other modules. Remove one of the calls.`;
+    return {
+      problem: errorDiagnostic("recursive-module", "Recursive module call", detail, { range }),
+    };
+  }
+  const loading = loader.modules.get(path) ?? loadDirectory(directory, trail, loader);
+  loader.modules.set(path, loading);
+  return { configuration: await loading };
+}
+
+/** Returns the `module` blocks at the top level of a file and inside its circuits. */
+const findModuleBlocks = ({ items }: HclBody): readonly Block[] =>
+  items.flatMap((item) => {
+    if (item.kind !== "block") return [];
+    return item.type === "circuit" ? findModuleBlocks(item.body) : item.type === "module" ? [item] : [];
+  });
+
+interface DirectorySourceFiles {
+  readonly files: readonly SourceFile[];
+  readonly diagnostics: Diagnostic[];
+  /** Whether the directory or any of its files could not be read. */
+  readonly incomplete: boolean;
+}
+
+/**
+ * Reads the configuration files of a directory, skipping generated files.
+ *
+ * @param mayBeEmpty whether the directory may have no configuration files, which is always the case for child modules
+ */
+async function readSources(directory: string, mayBeEmpty: boolean): Promise<DirectorySourceFiles> {
+  const diagnostics: Diagnostic[] = [];
+  const files: SourceFile[] = [];
+  const names = await readSourceNames(directory, diagnostics);
+  let incomplete = diagnostics.length > 0;
+  const compiled: string[] = [];
+  for (const name of names) {
+    if (names.includes(`${name}.json`) && getSourceType(name) === "circuit") {
+      diagnostics.push(outputCollisionError(name, directory));
+    }
+    const file = await readSource(join(directory, name), diagnostics);
+    incomplete ||= file === undefined;
+    if (file === undefined) continue;
+    const problem = checkSource(name, file);
+    if (problem !== undefined) diagnostics.push(problem);
+    if (readHeader(file.text) !== undefined) compiled.push(name);
+    else if (problem?.severity !== "error") files.push(file);
+  }
+  if (!mayBeEmpty && files.length === 0 && diagnostics.length === 0) {
+    diagnostics.push(noConfigurationError(directory, compiled));
+  }
+  return { files, diagnostics, incomplete };
+}
+
+async function readSourceNames(directory: string, diagnostics: Diagnostic[]): Promise<readonly string[]> {
+  try {
+    const entries = await readdir(directory, { withFileTypes: true });
+    return selectSourceNames(entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name));
+  } catch (error) {
+    diagnostics.push(unreadableFileError(directory, error));
+    return [];
+  }
+}
+
+async function readSource(path: string, diagnostics: Diagnostic[]): Promise<SourceFile | undefined> {
+  try {
+    return decodeSourceFile(path, await readRegular(path));
+  } catch (error) {
+    diagnostics.push(unreadableFileError(path, error));
+    return undefined;
+  }
+}
+
+function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
+  const header = readHeader(file.text);
+  if (header !== undefined) {
+    return header.intact
+      ? undefined
+      : warningDiagnostic(
+          "generated-file-modified",
+          `Generated file ${file.name} was modified`,
+          `This file is generated from ${header.source}. Conn3x reads only the source, so the manual changes have no effect. Make the changes in the source instead.`,
+        );
+  }
+  if (isOverride(name)) {
+    return errorDiagnostic(
+      "unsupported-feature",
+      "Override files are not supported by this version",
+      `OpenTofu would merge ${file.name} into the other files, but Conn3x cannot. Move its settings into the blocks that they override.`,
+      { range: { file, start: 0, end: 0 } },
+    );
+  }
+  return undefined;
+}
+
+function noConfigurationError(directory: string, compiled: readonly string[]): Diagnostic {
+  const isCurrentDirectory = directory === ".";
+  const where = isCurrentDirectory ? "this directory" : directory;
+  const advice = isCurrentDirectory ? " Run `conn3x init -example` to create an example configuration." : "";
+  return errorDiagnostic(
+    "no-configuration",
+    "No configuration files",
+    compiled.length === 0
+      ? `No .circuit.hcl, .tf or .tofu files (or their .json variants) were found in ${where}.${advice}`
+      : `Only generated files remain in ${where}: ${compiled.join(", ")}. Restore the circuit files, or run "conn3x compile" to remove the generated files.`,
+  );
+}
+
+const outputCollisionError = (name: string, directory: string): Diagnostic =>
+  errorDiagnostic(
+    "output-file-collision",
+    `${name} and ${name}.json compile to the same file`,
+    `Rename one of the two files in ${directory}, or merge them.`,
+  );

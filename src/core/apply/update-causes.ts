@@ -1,0 +1,41 @@
+/**
+ * @module Determines which setting and dependency changes triggered an update. Resource types use them to choose their
+ * operations (rule X5).
+ */
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
+import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
+import { compareObjects } from "../../revision/object-comparison.ts";
+import { getFields } from "../../revision/proposed-object.ts";
+import { toSettingChanges } from "../../revision/setting-change.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import type { SecretHasher } from "../stored/secret-hash.ts";
+import { writeOnlyEdits } from "../stored/write-only-settings.ts";
+
+/**
+ * Returns the changes that caused an update. If the request does not list them, they are computed the same way as
+ * during planning.
+ */
+export async function determineUpdateChanges(
+  hashes: SecretHasher,
+  kind: Pick<Kind, "schema">,
+  { update, config, prior, planned, plannedPrivate }: ApplyRequest,
+): Promise<ChangeContext> {
+  const { schema } = kind;
+  if (update !== undefined) {
+    const { changes, dependencies, sensitivePaths } = update;
+    return { changes: toSettingChanges(changes, schema, sensitivePaths), dependencies };
+  }
+  const [now, before] = [getFields(planned)!, getFields(prior)!];
+  const data = decodePrivate(schema, plannedPrivate);
+  const { edits } = compareObjects(schema, {
+    config: getFields(config)!,
+    prior: before,
+    applied: getFields(lastApplied(prior, data))!,
+    planned: now,
+    externallyManaged: findExternallyManagedSettings(schema, now, before),
+    writeOnlyEdits: await writeOnlyEdits(hashes, kind, config, data),
+  });
+  return { changes: toSettingChanges(edits, schema), dependencies: [] };
+}

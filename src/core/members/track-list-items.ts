@@ -1,0 +1,198 @@
+/**
+ * @module Tracks the individual items of list resources, such as the keys of an `authorized_key` step. This lets an
+ * item move between steps without being deleted, and lets a removal keep the items that existed before Conn3x. See
+ * `StepKind.members`.
+ *
+ * Two instances with identical lists are treated as one object, and follow the ordinary adoption and removal rules.
+ */
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { isSameSet } from "../../resources/framework/string-sets.ts";
+import { kinds } from "../../resources/index.ts";
+import { getFields } from "../../revision/proposed-object.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { plainObject } from "../object-conversion.ts";
+import type { ApplyRequest, PlanRequest } from "../provider.ts";
+import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { decodePlanned } from "../stored/planned-private-data.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+
+/** The resource type and host whose list items, such as SSH keys, are being tracked. */
+export interface ListItemScope {
+  readonly context: ProviderContext;
+  readonly session: Session;
+  readonly kind: AnyStepKind;
+}
+
+const getRegistry = ({ context, session, kind }: ListItemScope) =>
+  context.plannedChanges.members(getHostIdentity(session), kind.type);
+
+/**
+ * Returns the list items, such as SSH keys, that a step declares. The result is empty while those settings are
+ * unknown.
+ */
+function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
+  const fields = getFields(object);
+  if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
+  return id.from.every((name) => isWhollyKnown(fields.get(name)!))
+    ? members.declared(plainObject(object))
+    : [];
+}
+
+/**
+ * Returns the list items, such as SSH keys, that a resource declares. The result is empty for most resource types.
+ */
+export function memberNames(type: string, object: Value): readonly string[] {
+  const kind = kinds.get(type);
+  return kind?.role === "step" ? declaredMembers(kind, object) : [];
+}
+
+/**
+ * Returns a key that identifies a resource instance. The plugin protocol does not pass resource addresses, so an
+ * existing instance is keyed by its revision and a new one by its list items.
+ */
+const ownerName = (prior: Value, members: readonly string[]): string =>
+  isNull(prior) ? `new ${members.join()}` : String(plainObject(prior).revision);
+
+/**
+ * Returns the list items that Conn3x added. If the private state has no per-item record, either all items or no items
+ * count as added, depending on `existedBefore`.
+ */
+const addedMembers = (members: readonly string[], { added, existedBefore }: PrivateData): readonly string[] =>
+  added ?? (existedBefore === false ? members : []);
+
+/**
+ * Notes that this process performs the refresh, which means that it will also see the plan of every instance on the
+ * host.
+ */
+export function recordRefresh(scope: ListItemScope): void {
+  if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
+}
+
+/**
+ * Registers the list items, such as SSH keys, that a planned instance declares, even if the plan is a no-op. Does
+ * nothing if the host's address is unknown.
+ */
+export function recordPlannedMembers(
+  context: ProviderContext,
+  kind: Kind,
+  { prior, priorPrivate, login }: PlanRequest,
+  planned: Value,
+): void {
+  if (kind.role === "action" || kind.members === undefined) return;
+  try {
+    const session = getSession(
+      context,
+      isNull(planned) ? (login ?? getSshBlock(prior)) : getSshBlock(planned),
+    );
+    const registry = getRegistry({ context, session, kind });
+    const members = declaredMembers(kind, planned);
+    registry.declare(ownerName(prior, members), members);
+    if (isNull(prior)) return;
+    const data = decodePrivate(kind.schema, priorPrivate);
+    for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
+  } catch (error) {
+    if (!(error instanceof InstanceFailure)) throw error;
+  }
+}
+
+/** Checks whether another instance also declares the given list item, such as an SSH key. */
+const isShared = (scope: ListItemScope, prior: PlainObject, member: string): boolean =>
+  getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
+
+/**
+ * Removes the list items that another step also declares from the prior state, so that an update does not delete them
+ * from the host.
+ */
+export function withoutSharedMembers(scope: ListItemScope, prior: PlainObject): PlainObject {
+  return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
+}
+
+/**
+ * Lets the resource type adjust its facts for the list items that other steps declare, so that those items are not
+ * deleted. See `Members.withDeclared`.
+ */
+export function withDeclaredMembers(
+  scope: ListItemScope,
+  prior: PlainObject,
+  found: ReadResult<unknown>,
+): ReadResult<unknown> {
+  const withDeclared = scope.kind.members?.withDeclared;
+  if (withDeclared === undefined || found.state !== "present") return found;
+  const isDeclared = (member: string) => isShared(scope, prior, member);
+  return { ...found, facts: withDeclared(found.facts, isDeclared, prior) };
+}
+
+/**
+ * Narrows the prior state to the list items that a destroy may delete. Items that existed before Conn3x are only
+ * included with `on_remove = "delete"`.
+ */
+export function withRemovableMembers(
+  scope: ListItemScope,
+  prior: PlainObject,
+  data: PrivateData,
+): PlainObject {
+  const { members } = scope.kind;
+  if (members === undefined) return prior;
+  const declared = members.declared(prior);
+  const candidates = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
+  const isUnshared = (member: string) =>
+    getRegistry(scope)
+      .otherLists(String(prior.revision), member)
+      .every((list) => isSameSet(list, declared));
+  return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
+}
+
+/** Unregisters the list items of a destroyed instance. */
+export function recordRemovedMembers(scope: ListItemScope, prior: PlainObject): void {
+  if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
+}
+
+/**
+ * Registers the list items, such as SSH keys, of an instance that was just created or updated.
+ *
+ * @param before the facts that were read before the apply
+ * @param state the new state of the instance
+ * @returns the private state, updated with the items that Conn3x added
+ */
+export function recordAppliedMembers(
+  scope: ListItemScope,
+  { prior, plannedPrivate, inheritedPrivate }: ApplyRequest,
+  { before, state }: { readonly before: ReadResult<unknown>; readonly state: Value },
+  data: PrivateData,
+): PrivateData {
+  const { kind } = scope;
+  if (kind.members === undefined) return data;
+  const [registry, object, members] = [getRegistry(scope), plainObject(state), declaredMembers(kind, state)];
+  registry.declare(ownerName(prior, members), []);
+  registry.declare(String(object.revision), members);
+  const former = declaredMembers(kind, prior);
+  const inherited = isNull(prior) ? inheritedPrivate && decodePrivate(kind.schema, inheritedPrivate) : data;
+  const recorded = inherited === undefined ? [] : addedMembers(isNull(prior) ? members : former, inherited);
+  const existing = before.state === "present" ? kind.members.existing(before.facts, object) : [];
+  // An item that already exists may still have been added by Conn3x, either in an interrupted create or for an instance
+  // that this process has not seen yet.
+  const isOriginUnknown = (member: string) =>
+    isNull(prior)
+      ? decodePlanned(plannedPrivate).begun === true
+      : !registry.hasWholePlan && !former.includes(member);
+  const isSameObject = (member: string) =>
+    isNull(prior) &&
+    registry.otherLists(String(object.revision), member).some((list) => isSameSet(list, members));
+  const added = members.filter(
+    (member) =>
+      !existing.includes(member) ||
+      recorded.includes(member) ||
+      (registry.added.has(member) && !isSameObject(member)) ||
+      (data.existedBefore === false && isOriginUnknown(member)),
+  );
+  for (const member of added) registry.added.add(member);
+  return { ...data, added };
+}

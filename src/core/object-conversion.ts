@@ -1,0 +1,42 @@
+/** @module Converts between the typed values that engines use and the plain objects that kinds use. */
+
+import { isDeepStrictEqual } from "node:util";
+import { memoize } from "../values/memoize.ts";
+import { isEntries, rebuild } from "../values/nested-values.ts";
+import { fromPlain, type Plain, type PlainObject, plainEntries, toPlain } from "../values/plain-data.ts";
+import type { ResourceSchema } from "../values/schema/schema.ts";
+import type { Value } from "../values/value.ts";
+
+/**
+ * Converts an `ssh` block to a plain value. It is memoised because the block is large and all instances on a host share
+ * it.
+ */
+const plainLogin = memoize(toPlain);
+
+/** Converts one attribute or block of an object to a plain value. */
+export const plainField = (value: Value, name: string): Plain =>
+  name === "ssh" ? plainLogin(value) : toPlain(value);
+
+/** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
+export function plainObject(object: Value): PlainObject {
+  if (!isEntries(object.data)) throw new TypeError("expected an object");
+  return plainEntries(object.data, plainField);
+}
+
+/**
+ * Returns the object with its attributes updated from `plain`. Unchanged attributes keep their original value, which
+ * preserves the type of a dynamic attribute. If nothing differs, the same object is returned.
+ */
+export function withPlain(schema: ResourceSchema, object: Value, plain: PlainObject): Value {
+  return rebuild(object, (value, step) => {
+    const name = "attribute" in step ? step.attribute : "";
+    const attribute = schema.attributes[name];
+    if (
+      attribute === undefined ||
+      plain[name] === value.data ||
+      isDeepStrictEqual(plain[name], toPlain(value))
+    )
+      return value;
+    return fromPlain(plain[name], attribute.type);
+  });
+}

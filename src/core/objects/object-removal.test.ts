@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { kinds } from "../../resources/index.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { noPrivateData } from "../stored/private-data.ts";
+import { getKeepReason } from "./object-removal.ts";
+
+const steps = [...kinds.values()].filter((kind): kind is AnyStepKind => kind.role === "step");
+
+/** Returns the reason to keep an object that Conn3x created and that has only default settings. */
+const defaultKeepReason = (kind: AnyStepKind) => {
+  const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
+  return getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
+};
+
+test("keeps packages and services by default, and deletes the files that Conn3x created", () => {
+  const reasons = steps.flatMap((kind) => {
+    const reason = defaultKeepReason(kind);
+    return reason === "no_object" ? [] : [[kind.name, reason]];
+  });
+  expect(Object.fromEntries(reasons)).toMatchObject({
+    file: undefined,
+    directory: undefined,
+    link: undefined,
+    line: undefined,
+    package: "default",
+    service: "default",
+  });
+});

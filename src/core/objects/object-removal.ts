@@ -1,0 +1,70 @@
+/**
+ * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
+ * the host.
+ */
+import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-object.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+
+/** The planned change of one resource instance, in a form that all engines and the provider share. */
+export interface ObjectChange {
+  /** The resource type, such as `conn3x_file`. */
+  readonly type: string;
+  readonly decision: Decision;
+  /** The stored object; null for a create. */
+  readonly before: Value;
+  /** The planned object; null for a delete. */
+  readonly after: Value;
+}
+
+/**
+ * Returns whether the change removes the stored object: by a delete, by a replacement, or because `when` turns false.
+ * `on_remove` may still keep the object on the host.
+ *
+ * @returns `possibly` if `when` is only known after apply
+ */
+export function removesObject({ decision, before, after }: ObjectChange): "yes" | "possibly" | "no" {
+  const { action } = decision;
+  if (action === "none" || isNull(before) || wasSkipped(getFields(before))) return "no";
+  if (action === "delete" || action === "replace") return "yes";
+  const planned = getFields(after);
+  if (planned?.has("skipped") !== true) return "no";
+  const skipped = isSkippedByCondition(planned);
+  return skipped === undefined ? "possibly" : skipped ? "yes" : "no";
+}
+
+/**
+ * Adjusts a planned removal so that the object is left on the host. The side effects of deleting it are dropped from
+ * the plan.
+ */
+export function keepObject(
+  { decision, after }: Pick<ObjectChange, "decision" | "after">,
+  keeps: KeepOnHostReason,
+): Decision {
+  const { besides: _, ...withoutSideEffects } = decision;
+  // The side effects of a replacement, or of an update with an unknown `when`, may come from the new object, so they
+  // must be kept.
+  const onlyRemoves = decision.action === "delete" || wasSkipped(getFields(after));
+  return { ...(onlyRemoves ? withoutSideEffects : decision), keeps };
+}
+
+/**
+ * Returns why an object stays on its host when its instance is removed, or undefined if it is deleted. By default, an object that
+ * existed before Conn3x is kept.
+ */
+export function getKeepReason(
+  kind: AnyStepKind,
+  prior: PlainObject,
+  { existedBefore, added = [] }: PrivateData,
+): KeepOnHostReason | undefined {
+  // Kinds without `on_remove`, such as commands and facts, have no object to delete.
+  if (prior.on_remove === undefined) return "no_object";
+  if (prior.on_remove === "keep") return "on_remove";
+  if (prior.on_remove === "delete") return undefined;
+  if (kind.keepsByDefault === true) return "default";
+  return existedBefore === false || added.length > 0 ? undefined : "there_before";
+}

@@ -1,0 +1,114 @@
+/** @module Defines the state that all calls to one provider share, and the errors that those calls throw. */
+
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
+import type { LoginProblem } from "../host/login/index.ts";
+import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
+import type { Kind } from "../resources/framework/kind.ts";
+import { at } from "../values/path.ts";
+import type { Value } from "../values/value.ts";
+import type { RestartTracker } from "./apply/restart-tracker.ts";
+import type { HostWriteGuard } from "./apply/write-guard.ts";
+import type { WrittenObjects } from "./apply/written-objects.ts";
+import type { KeyedMutex } from "./concurrency.ts";
+import { type ProviderLogins, resolveConfiguredLogin } from "./hosts/configured-login.ts";
+import { hostError } from "./hosts/host-diagnostics.ts";
+import type { PlannedChanges } from "./plan/planned-changes.ts";
+import type { CanonicalNames } from "./read/canonical-names.ts";
+import type { FactReader } from "./read/fact-reader.ts";
+import type { MachineRegistry } from "./read/machine-registry.ts";
+import type { SecretHasher } from "./stored/secret-hash.ts";
+
+/** The state that all calls to one provider share. */
+export interface ProviderContext {
+  readonly kinds: ReadonlyMap<string, Kind>;
+  readonly sessions: SessionPool;
+  readonly facts: FactReader;
+  readonly names: CanonicalNames;
+  /** The registry that identifies the machine behind each host address. */
+  readonly machines: MachineRegistry;
+  /** Serialises work that must not run at the same time on a host. */
+  readonly locks: KeyedMutex;
+  /**
+   * The SSH sessions that failed during planning. They are remembered so that an unreachable host is not retried for
+   * every resource.
+   */
+  readonly failedSessions: Set<Session>;
+  /** The sessions in which privilege escalation has already been attempted, successfully or not. */
+  readonly becomeChecked: Set<Session>;
+  /** The changes that this run plans to make on each host. */
+  readonly plannedChanges: PlannedChanges;
+  readonly objects: WrittenObjects;
+  /** The lock keys, usually file paths, of the objects that this run has updated or removed. */
+  readonly changedLocks: Set<string | undefined>;
+  readonly writes: HostWriteGuard;
+  readonly restarts: RestartTracker;
+  /** The hasher for write-only values, which are never stored in plain text. */
+  readonly hashes: SecretHasher;
+  /** The signal that is aborted when the run is interrupted. */
+  readonly stopping: AbortSignal;
+  /** Generates a new revision of 16 hexadecimal characters. */
+  readonly generateRevision: () => string;
+  /** The current provider configuration, which `configure` replaces. */
+  readonly configured: { now: ProviderSettings };
+}
+
+/** The login settings from the provider configuration, and the sessions that were resolved with them. */
+export interface ProviderSettings extends ProviderLogins {
+  /** The session for each `ssh` block. It is cached because a run uses each block several times. */
+  readonly sessions: WeakMap<Value, Session>;
+}
+
+export const createProviderSettings = (
+  sshDefaults: Value | undefined,
+  circuitLogins: Value | undefined,
+): ProviderSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
+
+/** An expected failure that ends the work on one instance. Its diagnostic is reported to the user unchanged. */
+export class InstanceFailure extends Error {
+  constructor(readonly diagnostic: Diagnostic) {
+    super(diagnostic.summary);
+  }
+}
+
+/**
+ * Returns the session for a resource's `ssh` block, combined with the provider's login settings.
+ * @throws Failure if the login settings are incomplete or unknown
+ */
+export function getSession(context: ProviderContext, block: Value | undefined): Session {
+  const { sessions } = context.configured.now;
+  const known = block && sessions.get(block);
+  if (known !== undefined) return known;
+  const session = resolveSession(context, block);
+  if (block !== undefined) sessions.set(block, session);
+  return session;
+}
+
+function resolveSession({ configured, sessions }: ProviderContext, block: Value | undefined): Session {
+  const login = resolveConfiguredLogin(configured.now, block);
+  if ("problem" in login) throw missingLoginFailure(login);
+  return sessions.session(login);
+}
+
+/**
+ * Thrown if the SSH login settings are only known after apply. Planning catches this error and continues without
+ * reading the host.
+ */
+export class UnknownLoginFailure extends InstanceFailure {}
+
+function missingLoginFailure({ problem, unknown }: LoginProblem): InstanceFailure {
+  const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
+    attribute: at("ssh", "address"),
+  });
+  return unknown ? new UnknownLoginFailure(diagnostic) : new InstanceFailure(diagnostic);
+}
+
+/**
+ * Converts a thrown value into a diagnostic. Any error other than a `InstanceFailureRecord` or `HostError` is reported as a defect.
+ */
+export function toDiagnostic(error: unknown): Diagnostic {
+  if (error instanceof InstanceFailure) return error.diagnostic;
+  if (error instanceof HostError) return hostError(error);
+  return internalErrorDiagnostic(error);
+}

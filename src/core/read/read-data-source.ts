@@ -1,0 +1,50 @@
+/** @module Reads one instance of a data source. */
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { DataSource } from "../../resources/framework/data-source.ts";
+import { factsData } from "../../resources/index.ts";
+import { nullValue } from "../../values/value.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { performOperations } from "../apply/perform-operations.ts";
+import { plainObject, withPlain } from "../object-conversion.ts";
+import type { DataSourceReadRequest, DataSourceReadResponse } from "../provider.ts";
+import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { untrustedFailure } from "./untrusted-reads.ts";
+
+/**
+ * Reads a data source from its host. An unreachable host is an error, because there is no stored state to fall back on.
+ */
+export async function readData(
+  context: ProviderContext,
+  source: DataSource,
+  { config, sensitive = false }: DataSourceReadRequest,
+): Promise<DataSourceReadResponse> {
+  try {
+    if (isCheckoutUntrusted() && source.type !== factsData.type)
+      throw untrustedFailure(
+        `The data source ${source.type} would run a command or read a file that the untrusted configuration specifies`,
+      );
+    const session = getSession(context, getSshBlock(config));
+    const settings = plainObject(config);
+    // Reads are batched by type name. The prefix keeps a data source separate from the resource type of the same name,
+    // which uses a different query.
+    const readable = { type: `data.${source.type}`, facts: source.facts };
+    const found = await context.facts.read(session, readable, settings, "refresh");
+    if (found.state !== "present") {
+      const why = found.state === "absent" ? "does not exist" : found.why;
+      throw new InstanceFailure(
+        errorDiagnostic(
+          "host-read-failed",
+          "Failed to read from the host",
+          `The object that this data source reads ${why}.`,
+        ),
+      );
+    }
+    const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
+    const responses = await performOperations(session, source.run?.(settings, found.facts) ?? [], progress);
+    const result = { ...settings, ...source.result(settings, found.facts, responses) };
+    return { state: withPlain(source.schema, config, result), diagnostics: [] };
+  } catch (error) {
+    return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };
+  }
+}

@@ -1,0 +1,84 @@
+/** @module Selects the steps that can be applied in one step batch, and determines their operations. */
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
+import { getFields } from "../../revision/proposed-object.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { createStepApply, hasMoved } from "../apply/apply-step.ts";
+import { decideOperations, type StepApplyContext } from "../apply/converge.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { prepareForPipeline } from "./pipeline-operations.ts";
+
+/** A step in a step batch, together with its operations. */
+export interface BatchedStep extends PreparedBatchStep {
+  readonly work: StepApplyContext;
+}
+
+/**
+ * Returns the leading steps of the list that may be batched together. This is a preliminary selection that does not
+ * read the host.
+ */
+export function selectCandidates(
+  context: ProviderContext,
+  requests: readonly ApplyRequest[],
+): readonly StepApplyContext[] {
+  const steps: StepApplyContext[] = [];
+  for (const request of requests) {
+    const work = toCandidate(context, request);
+    if (work === undefined || work.session !== (steps[0] ?? work).session) break;
+    steps.push(work);
+  }
+  return steps;
+}
+
+function toCandidate(context: ProviderContext, request: ApplyRequest): StepApplyContext | undefined {
+  const kind = context.kinds.get(request.type)!;
+  if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
+    return undefined;
+  // A query on a dedicated SSH channel cannot be pipelined, because it could overtake the operations that it must
+  // verify.
+  if (kind.facts.ownChannel !== undefined) return undefined;
+  // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
+  // values.
+  if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
+  try {
+    return createStepApply(context, kind, request);
+  } catch (error) {
+    if (error instanceof InstanceFailure) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Determines the operations of each step, and stops at the first step that cannot join the batch.
+ * @param found the facts for each step, read before any of the steps was applied
+ */
+export async function decideMembers(
+  steps: readonly StepApplyContext[],
+  found: readonly ReadResult<unknown>[],
+): Promise<readonly BatchedStep[]> {
+  const members: BatchedStep[] = [];
+  for (const [i, work] of steps.entries()) {
+    const changing = members.filter(({ operations }) => operations.length > 0);
+    // If determining the operations fails, the step is applied alone later and reports the error then.
+    const member = await decideMember(work, found[i]!, changing).catch(() => undefined);
+    if (member === undefined) break;
+    members.push(member);
+  }
+  return members;
+}
+
+async function decideMember(
+  work: StepApplyContext,
+  read: ReadResult<unknown>,
+  earlier: readonly BatchedStep[],
+): Promise<BatchedStep | undefined> {
+  const { type, batch: batching, exclusive } = work.kind;
+  const key = exclusive?.(work.desired) ?? "";
+  const found = batching!.predict({ type, key, desired: work.desired, found: read }, earlier);
+  if (found === undefined) return undefined;
+  const decided = await decideOperations(work, found);
+  const operations = batching!.merge ? decided.operations : await prepareForPipeline(decided.operations);
+  if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
+  return { ...decided, work, type, key, operations };
+}

@@ -1,0 +1,191 @@
+/**
+ * @module Detects edits and drift of write-only settings, whose values are never stored.
+ *
+ * The private data of an instance holds a salted slow hash of each value's fingerprint. The fingerprint is the SHA-256
+ * hash that facts also report for the value on the host, so a refresh can compare them without transferring the secret.
+ */
+import { createHash } from "node:crypto";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { PropertyChange } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-object.ts";
+import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import type { PrivateData } from "./private-data.ts";
+import type { SecretHasher } from "./secret-hash.ts";
+
+/** The hashes of write-only values, keyed by setting name. */
+export type SecretHashes = ReadonlyMap<string, string>;
+
+/** Returns the lower-case hexadecimal SHA-256 hash of a UTF-8 string, or of the sorted entries of a map. */
+const computeFingerprint = (value: Plain): string =>
+  createHash("sha256")
+    .update(isPlainObject(value) ? JSON.stringify(Object.entries(value).sort()) : String(value))
+    .digest("hex");
+
+/**
+ * Returns the key for storing a hash of the host's form of a secret. It is used if the host keeps only a derived value,
+ * such as a password hash.
+ */
+const hostHashKey = (name: string): string => `${name} on host`;
+
+/**
+ * Returns the object with the configured values of its write-only settings. The result is for the kind only, and must
+ * never be stored or displayed.
+ */
+export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
+  const fields = getFields(config);
+  const settings = fields === undefined ? [] : writeOnlySettings(schema);
+  if (settings.length === 0) return object;
+  return {
+    ...object,
+    ...Object.fromEntries(settings.map(({ name }) => [name, toPlain(fields!.get(name)!)])),
+  };
+}
+
+/** Checks whether a configuration sets any write-only setting. */
+export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): boolean {
+  const fields = getFields(config);
+  return fields !== undefined && writeOnlySettings(schema).some(({ name }) => !isNull(fields.get(name)!));
+}
+
+/**
+ * Returns an edit for each write-only setting whose value is unknown or differs from the last applied value. The edits
+ * reveal no values: `before` and `after` are null or unknown.
+ */
+export async function writeOnlyEdits(
+  hashes: SecretHasher,
+  { schema }: Pick<Kind, "schema">,
+  config: Value,
+  { secrets }: PrivateData,
+): Promise<readonly PropertyChange[]> {
+  const fields = getFields(config);
+  if (fields === undefined) return [];
+  const edits: PropertyChange[] = [];
+  for (const { name } of writeOnlySettings(schema)) {
+    const value = fields.get(name)!;
+    const stored = secrets.get(name);
+    const before = nullValue(value.type);
+    if (isNull(value) && stored === undefined) continue;
+    // Rotating a credential must not change the revision or any other value that an engine can see.
+    const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
+    if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
+    if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
+    else if (stored === undefined || !(await hashes.matches(stored, computeFingerprint(toPlain(value))))) {
+      edits.push({ path: at(name), before, after: before });
+    }
+  }
+  return edits;
+}
+
+/**
+ * Returns the write-only settings whose value was only moved between a plain setting and its secret variant, such as
+ * from `content` to `secret_content`.
+ * @param prior the refreshed object
+ * @param planned the planned object
+ */
+export async function findUnchangedSecrets(
+  hashes: SecretHasher,
+  { schema }: Pick<Kind, "schema">,
+  config: Value,
+  { prior, applied, planned }: { readonly prior: Value; readonly applied: Value; readonly planned: Value },
+  { secrets }: PrivateData,
+): Promise<ReadonlySet<string>> {
+  const same = new Set<string>();
+  const hashIn = (object: Value, name: string): unknown => getFields(object)?.get(name)?.data;
+  for (const { name, intact } of writeOnlySettings(schema)) {
+    const twin = schema.attributes[name]?.twin;
+    const value = getFields(config)?.get(name);
+    if (twin === undefined || value === undefined || !isWhollyKnown(value)) continue;
+    const stored = secrets.get(name);
+    if (stored === undefined && !isNull(value)) {
+      const hash = computeFingerprint(toPlain(value));
+      if (hash === hashIn(applied, twin) && hash === hashIn(prior, twin)) same.add(name);
+    } else if (stored !== undefined && isNull(value) && hashIn(prior, intact) === true) {
+      const hash = hashIn(planned, twin);
+      if (typeof hash === "string" && (await hashes.matches(stored, hash))) same.add(name);
+    }
+  }
+  return same;
+}
+
+/**
+ * Plans the `intact` flag of each write-only setting. A flag depends only on whether its setting is set, because an
+ * ephemeral value may differ when the plan is repeated during the apply.
+ */
+export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): void {
+  for (const { name, intact } of writeOnlySettings(schema)) {
+    if (diff.isIgnored(name)) continue;
+    const value = diff.config(name);
+    if (value instanceof Unknown) diff.setNewComputed(intact);
+    else diff.setNew(intact, value === null ? null : true);
+  }
+}
+
+/**
+ * Returns the hashes to store for the applied write-only values. Externally managed settings keep their existing
+ * hashes.
+ */
+export async function hashAppliedSecrets(
+  hashes: SecretHasher,
+  kind: AnyStepKind,
+  { desired, facts }: { readonly desired: PlainObject; readonly facts: unknown },
+  { secrets }: PrivateData,
+  ignored: ReadonlySet<string>,
+): Promise<SecretHashes> {
+  const result = new Map<string, string>();
+  for (const { name } of writeOnlySettings(kind.schema)) {
+    const value = desired[name] ?? null;
+    if (ignored.has(name)) {
+      for (const [key, hash] of secrets) if (key === name || key === hostHashKey(name)) result.set(key, hash);
+    } else if (value !== null) {
+      const [written, found] = [computeFingerprint(value), kind.fingerprint?.(facts, name)];
+      result.set(name, await hashes.of(written));
+      if (found !== undefined && found !== written) result.set(hostHashKey(name), await hashes.of(found));
+    }
+  }
+  return result;
+}
+
+/** Returns the hashes to store for the write-only values that an import found on the host. */
+export async function hashImportedSecrets(
+  hashes: SecretHasher,
+  kind: AnyStepKind,
+  observed: PlainObject,
+  facts: unknown,
+): Promise<SecretHashes> {
+  const result = new Map<string, string>();
+  for (const { name, intact } of writeOnlySettings(kind.schema)) {
+    const found = kind.fingerprint?.(facts, name);
+    if (observed[intact] === true && found !== undefined) result.set(name, await hashes.of(found));
+  }
+  return result;
+}
+
+/**
+ * Detects drift in write-only settings. Each setting's `intact` flag is set to true if the value on the host still
+ * matches the hash from the last apply.
+ */
+export async function withIntactFlags(
+  hashes: SecretHasher,
+  kind: AnyStepKind,
+  object: PlainObject,
+  facts: unknown,
+  { secrets }: PrivateData,
+): Promise<PlainObject> {
+  const reported: Record<string, boolean> = {};
+  for (const { name, intact } of writeOnlySettings(kind.schema)) {
+    const stored = secrets.get(hostHashKey(name)) ?? secrets.get(name);
+    if (object[intact] === null || stored === undefined) continue;
+    // A credential is not stored on the host, so there is no value to compare.
+    if (kind.schema.attributes[intact]?.observed !== true) continue;
+    const found = kind.fingerprint?.(facts, name);
+    reported[intact] = found !== undefined && (await hashes.matches(stored, found));
+  }
+  return Object.keys(reported).length === 0 ? object : { ...object, ...reported };
+}

@@ -1,0 +1,341 @@
+/**
+ * @module Prepares a configuration for evaluation. Loading assigns values to variables, creates a decoder for each
+ * resource, sorts the resources by dependency, and reports every error that can be detected without evaluating an
+ * instance.
+ */
+import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
+import type { ProviderSchema } from "../../core/index.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
+import type { FunctionDefinition } from "../../lang/eval/function-definition.ts";
+import { inModule, withoutModuleKeys } from "../../values/address.ts";
+import type { MarkedPath } from "../../values/marks.ts";
+import { type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
+import { schemaMarks } from "../../values/schema/sensitive-paths.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { Type } from "../../values/type.ts";
+import type { Value } from "../../values/value.ts";
+import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
+import { DiagnosticCollector } from "./diagnostic-collector.ts";
+import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
+import { withDirectLookups } from "./hosts/optimize-step-references.ts";
+import { withCallSettings } from "./modules/call-settings.ts";
+import { expandCall } from "./modules/expand-module-call.ts";
+import {
+  createRootModule,
+  listCallers,
+  type ModuleInstance,
+  moduleInstances,
+} from "./modules/module-instance.ts";
+import { walkConfigurations } from "./modules/module-tree.ts";
+import type { EvaluationContext } from "./names/evaluation-context.ts";
+import { buildReferenceIndex, type ResourceDependencyLookup } from "./names/reference-index.ts";
+import { type BlockBodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
+import { qualifyResource } from "./resources/instance-identity.ts";
+import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
+import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
+import { checkUnsupportedBlocks } from "./unsupported-blocks.ts";
+import { checkFixedInputs, checkRootVariables } from "./variables/early-validation.ts";
+import type { VariableInput } from "./variables/input-value.ts";
+import { loadVariables, readVariableConstraint } from "./variables/variables.ts";
+
+/** A resource in one module instance, ready to be evaluated. */
+export interface LoadedResource extends ResourceReferences {
+  /** The configured resource. Its address and circuit name include the module path. */
+  readonly resource: Resource;
+  readonly module: ModuleInstance;
+  readonly type: ResourceTypeInfo;
+  readonly decoder: BlockBodyDecoder;
+  readonly lifecycle: Lifecycle;
+  /**
+   * Whether a replacement is created before the old object is deleted. This is true if the resource's `lifecycle` block
+   * sets `create_before_destroy`, or if any direct or indirect dependent sets it. Otherwise the operations would form a
+   * cycle.
+   */
+  readonly createBeforeDestroy: boolean;
+  /** The addresses of the resource's direct dependencies, from references and `depends_on`. */
+  readonly after: readonly string[];
+  /** The sorted addresses of the resource's direct and indirect dependencies. */
+  readonly allPredecessors: readonly string[];
+  /** The direct and indirect dependencies without module instance keys, as the state stores them in `dependencies`. */
+  readonly dependencies: readonly string[];
+}
+
+/** The schema of a resource type, with derived data that is computed only once. */
+export interface ResourceTypeInfo {
+  readonly name: string;
+  readonly schema: ResourceSchema;
+  /** The value type of the resource's objects. */
+  readonly objectType: Type;
+  /**
+   * The paths that the schema marks as sensitive. Paths inside repeated blocks depend on the object and are not
+   * included.
+   */
+  readonly sensitive: readonly MarkedPath[];
+}
+
+/** A configuration that is ready to be planned or applied. */
+export interface LoadedConfiguration {
+  readonly configuration: Configuration;
+  readonly planTime: Date;
+  readonly evalContext: EvaluationContext;
+  readonly types: ReadonlyMap<string, ResourceTypeInfo>;
+  /** The resources by address, in dependency order. */
+  readonly resources: ReadonlyMap<string, LoadedResource>;
+  /** All module instances, starting with the root module. */
+  readonly modules: readonly ModuleInstance[];
+  /** The circuits that have hosts, indexed by qualified name, such as `web` or `module.a["x"].web`. */
+  readonly circuits: ReadonlyMap<string, LoadedCircuit>;
+}
+
+export interface LoadedCircuit {
+  /** The configured circuit. Its name includes the module path. */
+  readonly circuit: Circuit;
+  readonly module: ModuleInstance;
+}
+
+export interface EvaluationLoadOptions {
+  readonly configuration: Configuration;
+  readonly schema: ProviderSchema;
+  readonly variables: readonly VariableInput[];
+  /** The function table to use during planning. */
+  readonly functions: ReadonlyMap<string, FunctionDefinition>;
+  readonly planTime: Date;
+  /** Whether a variable without a value or default is an error (the default) or evaluates to an unknown value. */
+  readonly unset?: "error" | "unknown";
+  /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
+  readonly ignoreUnsupportedBlocks?: boolean;
+}
+
+/**
+ * Loads a configuration for evaluation. If any error is reported to `problems`, the result is incomplete and must not
+ * be used.
+ */
+export function loadForEvaluation(
+  options: EvaluationLoadOptions,
+  problems: DiagnosticCollector,
+): LoadedConfiguration {
+  const { configuration, schema, functions } = options;
+  // Copy the compiler's errors, because they prevent evaluation. Its warnings are reported elsewhere.
+  const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
+  problems.reportAll(errors);
+  // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
+  const ofText = errors.length > 0 ? new DiagnosticCollector() : problems;
+  const configurations = new Set(
+    [...walkConfigurations(configuration)].map((called) => called.configuration),
+  );
+  if (!options.ignoreUnsupportedBlocks)
+    for (const one of configurations) problems.reportAll(checkUnsupportedBlocks(one, one !== configuration));
+  const types = loadTypes(schema.resources);
+  const constraints = new Map(
+    [...configurations].flatMap(({ variables }) =>
+      [...variables.values()].map(
+        (variable) => [variable, readVariableConstraint(variable, problems)] as const,
+      ),
+    ),
+  );
+  const unset = options.unset ?? "error";
+  const rawVariables = new Map<string, Value>();
+  const settings = { functions, constraints, unset, rawVariables };
+  const variables = loadVariables(configuration.variables, options.variables, settings, problems);
+  const root: ModuleInstance = createRootModule(
+    configuration,
+    (module, call) => expandCall(module, call, evalContext, unset, problems),
+    problems,
+  );
+  const evalContext = {
+    root,
+    variables,
+    rawVariables: new Map([...variables, ...rawVariables]),
+    constraints,
+    resourceTypes: new Set([
+      ...types.keys(),
+      ...[...configurations].flatMap(({ resources }) => resources.map(({ type }) => type)),
+    ]),
+    functions,
+    workspace: "default",
+  };
+  const modules = [...moduleInstances(root)];
+  const index = buildReferenceIndex(root, ofText);
+  const complete: EvaluationContext = { ...evalContext, isFixed: index.isFixed, fixed: new Map() };
+  if (!problems.failed) checkFixedInputs(modules, complete, problems);
+  if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
+  if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
+  return {
+    configuration,
+    planTime: options.planTime,
+    types,
+    modules,
+    circuits: new Map(modules.flatMap(listCircuits)),
+    resources: loadResources(
+      modules,
+      prepareResources(
+        configurations,
+        { managed: types, data: loadTypes(schema.dataSources) },
+        { ofText, problems },
+      ),
+      index,
+      ofText,
+    ),
+    evalContext: complete,
+  };
+}
+
+const listCircuits = (module: ModuleInstance): readonly (readonly [string, LoadedCircuit])[] =>
+  module.configuration.circuits
+    .filter(({ isCalled }) => !isCalled)
+    .map((circuit) => {
+      const name = inModule(module.address, circuit.name);
+      return [name, { circuit: { ...circuit, name }, module }];
+    });
+
+/**
+ * Memoizes the resource types per provider schema, because a single command may load the configuration several times.
+ */
+const loadedTypes = new WeakMap<object, ReadonlyMap<string, ResourceTypeInfo>>();
+
+function loadTypes(schemas: ReadonlyMap<string, ResourceSchema>): ReadonlyMap<string, ResourceTypeInfo> {
+  const types =
+    loadedTypes.get(schemas) ?? new Map([...schemas].map(([name, schema]) => [name, loadType(name, schema)]));
+  loadedTypes.set(schemas, types);
+  return types;
+}
+
+const loadType = (name: string, schema: ResourceSchema): ResourceTypeInfo => ({
+  name,
+  schema,
+  objectType: schemaType(schema),
+  sensitive: schemaMarks(schema),
+});
+
+/** The parts of a loaded resource that all instances of its module share. */
+type SharedResourceDefinition = Pick<LoadedResource, "type" | "decoder" | "lifecycle">;
+
+function prepareResources(
+  configurations: Iterable<Configuration>,
+  typesByMode: Readonly<Record<"managed" | "data", ReadonlyMap<string, ResourceTypeInfo>>>,
+  { ofText, problems }: { readonly ofText: DiagnosticCollector; readonly problems: DiagnosticCollector },
+): ReadonlyMap<Resource, SharedResourceDefinition> {
+  const found = new Map<Resource, SharedResourceDefinition>();
+  for (const { resources } of configurations) {
+    const addresses = new Set(resources.map(({ address }) => address));
+    for (const resource of resources) {
+      const types = typesByMode[resource.mode ?? "managed"];
+      const type = types.get(resource.type);
+      if (type === undefined) {
+        ofText.report(unknownTypeError(resource, types.keys()));
+        continue;
+      }
+      const decoder = createBodyDecoder(withDirectLookups(resource.body), type.schema, resource.range);
+      ofText.reportAll(decoder.problems);
+      const lifecycle = readLifecycle(
+        resource.lifecycle && withDirectLookups(resource.lifecycle),
+        type.schema,
+        addresses,
+        (problem) => problems.report(problem),
+      );
+      found.set(resource, { type, decoder, lifecycle });
+    }
+  }
+  return found;
+}
+
+function loadResources(
+  modules: readonly ModuleInstance[],
+  known: ReadonlyMap<Resource, SharedResourceDefinition>,
+  index: ResourceDependencyLookup,
+  problems: DiagnosticCollector,
+): ReadonlyMap<string, LoadedResource> {
+  const partial = new Map<
+    string,
+    Omit<LoadedResource, "allPredecessors" | "dependencies" | "createBeforeDestroy">
+  >();
+  for (const module of modules) {
+    const callers = listCallers(module);
+    const callWaits = callers.flatMap(({ module: from, call }) =>
+      index.resolveDependsOn(from, call.dependsOn),
+    );
+    for (const resource of module.configuration.resources) {
+      const shared = known.get(resource);
+      if (shared === undefined) continue;
+      const referred = findResourceReferences(resource, shared, module, index);
+      const waits = [...index.resolveDependsOn(module, resource.dependsOn), ...callWaits];
+      const after = [...new Set([...waits, ...referred.references])];
+      const named = qualifyResource(withCallSettings(resource, callers), module);
+      partial.set(named.address, { ...shared, ...referred, resource: named, module, after });
+    }
+  }
+  const dependencies = new Map([...partial].map(([address, { after }]) => [address, after]));
+  const { names, cycle } = sortTopologically(dependencies);
+  if (cycle !== undefined) problems.report(dependencyCycleError(cycle, partial));
+  const all = computeTransitiveClosure(dependencies);
+  const created = findCreateBeforeDestroy(partial, all);
+  return new Map(
+    names.map((address) => {
+      const allPredecessors = [...all.get(address)!].sort(compareText);
+      const order = {
+        allPredecessors,
+        dependencies: toStoredDependencies(allPredecessors),
+        createBeforeDestroy: created.has(address),
+      };
+      return [address, { ...partial.get(address)!, ...order }];
+    }),
+  );
+}
+
+/**
+ * Returns the addresses of the resources that use `create_before_destroy`, either directly or because a dependent does.
+ */
+function findCreateBeforeDestroy(
+  resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
+  allPredecessors: ReadonlyMap<string, ReadonlySet<string>>,
+): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const [address, { lifecycle }] of resources) {
+    if (!lifecycle.createBeforeDestroy) continue;
+    found.add(address);
+    for (const before of allPredecessors.get(address) ?? []) found.add(before);
+  }
+  return found;
+}
+
+/**
+ * Removes module instance keys from dependency addresses. If no address is in a module, the original array is returned
+ * so that thousands of instances can share it.
+ */
+const toStoredDependencies = (addresses: readonly string[]): readonly string[] =>
+  addresses.some((address) => address.startsWith("module."))
+    ? [...new Set(addresses.map(withoutModuleKeys))].sort(compareText)
+    : addresses;
+
+function unknownTypeError({ type, range }: Resource, types: Iterable<string>) {
+  const near = findClosestName(type, types);
+  const hint =
+    near === undefined
+      ? "Conn3x does not provide this resource type. To use resources of other providers, run with -engine=tofu."
+      : suggestName(near);
+  return errorDiagnostic("unknown-resource-type", `Unknown resource type "${type}"`, hint, { range });
+}
+
+function dependencyCycleError(
+  cycle: readonly string[],
+  resources: ReadonlyMap<string, { readonly resource: Resource }>,
+) {
+  const { range } = resources.get(cycle[0]!)!.resource;
+  if (cycle.length === 1) {
+    return errorDiagnostic(
+      "self-reference",
+      `${cycle[0]} refers to itself`,
+      "A resource cannot depend on itself or on any of its own instances. Remove the reference.",
+      {
+        range,
+      },
+    );
+  }
+  return errorDiagnostic(
+    "dependency-cycle",
+    "Dependency cycle between resources",
+    `Each of these resources depends on the next: ${[...cycle, cycle[0]].join(" → ")}. Remove one of the dependencies.`,
+    { range },
+  );
+}

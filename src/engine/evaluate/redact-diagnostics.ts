@@ -1,0 +1,65 @@
+/**
+ * @module Redacts sensitive values from provider diagnostics. The engine must do this because the provider receives
+ * values without their sensitive marks.
+ */
+
+import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
+import { secretVariants } from "../../diagnostics/secret-variants.ts";
+import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
+import { removeSuggestions } from "../../diagnostics/suggestions.ts";
+import type { MarkedPath } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
+import { collectStrings, findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
+import type { Value } from "../../values/value.ts";
+
+/**
+ * Returns the diagnostics with the sensitive values of an object redacted.
+ *
+ * @param object the unmarked object that the diagnostics refer to
+ * @param marks the marked paths that were removed from `object`
+ */
+export function withoutSecrets(
+  diagnostics: readonly Diagnostic[],
+  object: Value,
+  marks: readonly MarkedPath[],
+): readonly Diagnostic[] {
+  if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
+  const hidden = createStringMasker("(sensitive value)");
+  const secrets = marks.flatMap(({ path }) => stringsAtPath(object, path));
+  for (const text of [...secrets, ...findRegisteredSecrets(secrets)].flatMap(secretVariants))
+    listSecretEncodings(text).forEach(hidden.add);
+  const { hide } = hidden;
+  // Masking a very short secret would also mask parts of ordinary words, so replace the diagnostic's entire detail
+  // instead.
+  const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>
+    marks.some(
+      ({ path }) =>
+        attribute.length > 0 &&
+        (isWithinPath(attribute, path) || isWithinPath(path, attribute)) &&
+        stringsAtPath(object, path).some(({ length }) => length < defaultMinMaskLength),
+    );
+  return diagnostics.map((diagnostic) => {
+    const { summary, detail, withoutValues, attribute = [] } = diagnostic;
+    const isMarked = marks.some(({ path }) => isWithinPath(attribute, path) || isWithinPath(path, attribute));
+    const text =
+      isMarked && withoutValues !== undefined
+        ? withoutValues
+        : hidesSetting(diagnostic)
+          ? `The value of ${formatPath(attribute)} is invalid. Details are not shown because the value is sensitive.`
+          : detail;
+    const reported = hide(text);
+    return {
+      ...maskShortReason(diagnostic, hide),
+      summary: hide(summary),
+      detail: reported === text ? text : removeSuggestions(reported),
+    };
+  });
+}
+
+/** Returns the non-empty strings in the value at a path. */
+function stringsAtPath(object: Value, path: Path): readonly string[] {
+  const value = getPath(object, path);
+  return value === undefined ? [] : collectStrings(value).filter((text) => text !== "");
+}

@@ -1,0 +1,282 @@
+/** @module Evaluates `for_each` and `count` to determine the instances of a resource or module call. */
+
+import { isHostsLocalName, type Resource } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
+import type { InstanceKey, StepInstanceKeyParts } from "../../../values/address.ts";
+import type { BigFloat } from "../../../values/big-float.ts";
+import { convert, isConversionError } from "../../../values/convert.ts";
+import { getPath } from "../../../values/nested-values.ts";
+import { at } from "../../../values/path.ts";
+import { compareText } from "../../../values/set-order.ts";
+import { dynamicType, numberType, stringType } from "../../../values/type.ts";
+import { friendlyTypeName } from "../../../values/type-text.ts";
+import {
+  isMarked,
+  isUnknown,
+  nullValue,
+  numberValue,
+  stringValue,
+  type Value,
+} from "../../../values/value.ts";
+import type { InstanceBindings } from "../names/instance-bindings.ts";
+import { ephemeralValueError } from "../variables/ephemeral-values.ts";
+
+/** The set of instances that results from a block's `count` or `for_each`. */
+export type InstanceExpansion =
+  | { readonly kind: "single" }
+  | { readonly kind: "count"; readonly count: number }
+  | {
+      readonly kind: "each";
+      /** The value of `each.value` for each instance key, sorted by key. */
+      readonly entries: ReadonlyMap<string, Value>;
+      /**
+       * Describes the entries of a step or handler. `hosts` means one entry per host. `pairs` means one
+       * `{ host, key, value }` entry for each combination of host and `for_each` element.
+       */
+      readonly of?: "hosts" | "pairs";
+    };
+
+export interface InstanceExpansionResult {
+  /** The instances, or undefined if they could not be determined. */
+  readonly expansion: InstanceExpansion | undefined;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/** The upper limit for `count`. A higher value is almost certainly a mistake. */
+const maxInstances = 1_000_000;
+
+/** Determines the instances of a resource by evaluating its `for_each` or `count`. */
+export function expandResource(
+  { forEach, count, origin }: Pick<Resource, "forEach" | "count" | "origin">,
+  scope: Scope,
+): InstanceExpansionResult {
+  const { expansion, diagnostics } = expand(forEach, count, scope);
+  return origin === undefined || expansion?.kind !== "each"
+    ? { expansion, diagnostics }
+    : { expansion: { ...expansion, of: origin.ownKeys ? "pairs" : "hosts" }, diagnostics };
+}
+
+/**
+ * Returns the host name and the user's `for_each` key for an instance of a step or handler. Returns undefined for other
+ * resources.
+ */
+export function getHostKey(expansion: InstanceExpansion, key: InstanceKey): StepInstanceKeyParts | undefined {
+  if (expansion.kind !== "each" || expansion.of === undefined || typeof key !== "string") return undefined;
+  if (expansion.of === "hosts") return { host: key, own: undefined };
+  const pair = expansion.entries.get(key) ?? nullValue(dynamicType);
+  const [name, own] = [[...at("host"), ...at("name")], at("key")].map((path) =>
+    toKeyString(getPath(pair, path)),
+  );
+  return name === undefined || own === undefined ? undefined : { host: name, own };
+}
+
+/** Converts a value to a string. A host name or key can be a number if it was derived from a list index. */
+function toKeyString(value: Value | undefined): string | undefined {
+  if (value === undefined) return undefined;
+  const converted = convert(value, stringType);
+  const data = isConversionError(converted) ? undefined : converted.value.data;
+  return typeof data === "string" ? data : undefined;
+}
+
+/** Evaluates `for_each` or `count`. A block with neither argument has a single instance. */
+export function expand(
+  forEach: Expression | undefined,
+  count: Expression | undefined,
+  scope: Scope,
+): InstanceExpansionResult {
+  if (forEach !== undefined && count !== undefined) {
+    return expansionError(
+      count,
+      "conflicting-settings",
+      'Invalid combination of "count" and "for_each"',
+      'The "count" and "for_each" arguments are mutually exclusive. Remove one of them.',
+    );
+  }
+  if (forEach !== undefined) return evaluateAndExpand(forEach, scope, expandEach);
+  if (count !== undefined) return evaluateAndExpand(count, scope, expandCount);
+  return { expansion: { kind: "single" }, diagnostics: [] };
+}
+
+/** Returns the instance keys in order. */
+export function listInstanceKeys(expansion: InstanceExpansion): readonly InstanceKey[] {
+  if (expansion.kind === "single") return [undefined];
+  if (expansion.kind === "each") return [...expansion.entries.keys()];
+  return Array.from({ length: expansion.count }, (_, index) => index);
+}
+
+export function hasKey(expansion: InstanceExpansion, key: InstanceKey): boolean {
+  if (expansion.kind === "single") return key === undefined;
+  if (expansion.kind === "count") return typeof key === "number" && key < expansion.count;
+  return typeof key === "string" && expansion.entries.has(key);
+}
+
+/** Returns the values of `each` and `count` for one instance. */
+export function getInstanceBindings(expansion: InstanceExpansion, key: InstanceKey): InstanceBindings {
+  if (expansion.kind === "single") return {};
+  if (expansion.kind === "count") return { count: numberValue(key as number) };
+  return { each: { key: stringValue(key as string), value: expansion.entries.get(key as string)! } };
+}
+
+function evaluateAndExpand(
+  expression: Expression,
+  scope: Scope,
+  then: (value: Value, range: Expression) => InstanceExpansionResult,
+): InstanceExpansionResult {
+  const { value, diagnostics } = evaluate(expression, scope);
+  if (diagnostics.some(({ severity }) => severity === "error")) return { expansion: undefined, diagnostics };
+  const expanded = then(value, expression);
+  return { ...expanded, diagnostics: [...diagnostics, ...expanded.diagnostics] };
+}
+
+/** Rejects an ephemeral `count` or `for_each`, because instance keys are stored in the state as part of addresses. */
+const ephemeralKeysError = (name: "count" | "for_each", range: Expression): InstanceExpansionResult => ({
+  expansion: undefined,
+  diagnostics: [
+    ephemeralValueError(
+      `"${name}" is derived from an ephemeral value, but instance keys are stored in the state. Use ephemeralasnull(), or a value that is not ephemeral.`,
+      range,
+    ),
+  ],
+});
+
+function expandCount(value: Value, range: Expression): InstanceExpansionResult {
+  if (isMarked(value, "ephemeral")) return ephemeralKeysError("count", range);
+  if (isMarked(value, "sensitive")) {
+    return expansionError(
+      range,
+      "sensitive-count",
+      'Sensitive value in "count"',
+      "The number of instances is visible in the plan, so it cannot be sensitive. If the number is safe to reveal, wrap it in nonsensitive().",
+    );
+  }
+  const converted = convert(value, numberType);
+  if (isConversionError(converted))
+    return expansionError(
+      range,
+      "invalid-count",
+      'Invalid "count" argument',
+      `${capitalize(converted.error)}.`,
+    );
+  if (converted.value.data === null)
+    return expansionError(
+      range,
+      "invalid-count",
+      'Invalid "count" argument',
+      "The value is null, but it must be a whole number.",
+    );
+  if (isUnknown(converted.value)) {
+    return expansionError(range, "count-not-yet-known", '"count" is not known yet', notKnownYetDetail);
+  }
+  const number = converted.value.data as BigFloat;
+  if (!number.isInteger || number.sign < 0 || number.toNumber() > maxInstances) {
+    return expansionError(
+      range,
+      "invalid-count",
+      'Invalid "count" argument',
+      `The value is ${number}, but it must be a whole number from 0 to ${maxInstances}.`,
+    );
+  }
+  return { expansion: { kind: "count", count: number.toNumber() }, diagnostics: [] };
+}
+
+const notKnownYetDetail =
+  "The value depends on attributes that are known only after apply, but the set of instances must be known during planning. Apply the resources that it depends on first.";
+
+function expandEach(value: Value, range: Expression): InstanceExpansionResult {
+  const { data, type } = value;
+  if (isMarked(value, "ephemeral")) return ephemeralKeysError("for_each", range);
+  if (isMarked(value, "sensitive")) {
+    return expansionError(
+      range,
+      "sensitive-for-each",
+      `Sensitive value in "${forEachArgumentName(range)}"`,
+      "The keys become part of instance addresses, which are visible in the plan. If the keys are safe to reveal, wrap them in nonsensitive(). The values of a map can stay sensitive.",
+    );
+  }
+  if (data === null)
+    return expansionError(
+      range,
+      "invalid-for-each",
+      `Invalid "${forEachArgumentName(range)}" argument`,
+      "The value is null, but it must be a map or a set of strings. Use an empty map to create no instances.",
+    );
+  if (isUnknown(value))
+    return expansionError(
+      range,
+      "for-each-not-yet-known",
+      `The keys of "${forEachArgumentName(range)}" are not known yet`,
+      notKnownYetDetail,
+    );
+  if (type.kind === "map" || type.kind === "object") {
+    const entries = [...(data as ReadonlyMap<string, Value>)].sort(([a], [b]) => compareText(a, b));
+    return { expansion: { kind: "each", entries: new Map(entries) }, diagnostics: [] };
+  }
+  if (type.kind === "set") return expandSet(data as readonly Value[], range);
+  const advice = type.kind === "list" || type.kind === "tuple" ? " Convert it with toset()." : "";
+  return expansionError(
+    range,
+    "invalid-for-each",
+    `Invalid "${forEachArgumentName(range)}" argument`,
+    `The value must be a map or a set of strings, but its type is ${friendlyTypeName(type)}.${advice}`,
+  );
+}
+
+function expandSet(elements: readonly Value[], range: Expression): InstanceExpansionResult {
+  const entries = new Map<string, Value>();
+  for (const element of elements) {
+    if (isUnknown(element))
+      return expansionError(
+        range,
+        "for-each-not-yet-known",
+        `The keys of "${forEachArgumentName(range)}" are not known yet`,
+        notKnownYetDetail,
+      );
+    if (isMarked(element, "ephemeral")) return ephemeralKeysError("for_each", range);
+    if (isMarked(element, "sensitive"))
+      return expansionError(
+        range,
+        "sensitive-for-each",
+        `Sensitive value in "${forEachArgumentName(range)}"`,
+        "An element of the set is sensitive, but each element becomes an instance key that is visible in the plan. Use a map with non-sensitive keys instead.",
+      );
+    if (typeof element.data !== "string") {
+      return expansionError(
+        range,
+        "invalid-for-each",
+        `Invalid "${forEachArgumentName(range)}" argument`,
+        `The set must contain only strings, but it contains ${element.data === null ? "a null value" : `a value of type ${friendlyTypeName(element.type)}`}.`,
+      );
+    }
+    entries.set(element.data, element);
+  }
+  return { expansion: { kind: "each", entries }, diagnostics: [] };
+}
+
+/**
+ * Returns the argument name to use in errors. The `for_each` of a compiled step is generated from the circuit's
+ * `hosts`, which is the name that the user wrote.
+ */
+const forEachArgumentName = (range: Expression): string => (isHostsExpression(range) ? "hosts" : "for_each");
+
+const expansionError = (
+  range: Expression,
+  code: string,
+  summary: string,
+  detail: string,
+): InstanceExpansionResult => ({
+  expansion: undefined,
+  diagnostics: [
+    errorDiagnostic(code, summary, detail, {
+      range,
+    }),
+  ],
+});
+
+/** Checks whether a `for_each` expression was generated from a circuit's `hosts` instead of written by the user. */
+const isHostsExpression = (forEach: Expression): boolean =>
+  forEach.kind === "attributeAccess" && isHostsLocalName(forEach.name);
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,0 +1,22 @@
+/** @module Determines the object ID to show in an event. */
+
+import type { MarkedPath } from "../values/marks.ts";
+import { isEntries } from "../values/nested-values.ts";
+import { at, isWithinPath } from "../values/path.ts";
+import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
+import type { Value } from "../values/value.ts";
+import type { ResourceTypeInfo } from "./evaluate/load-configuration.ts";
+
+/**
+ * Returns the `id` attribute of an object, or undefined if the ID is missing, unknown or derived from a sensitive
+ * value.
+ */
+export function getEventId(
+  { schema }: Pick<ResourceTypeInfo, "schema">,
+  object: Value | undefined,
+  marks: readonly MarkedPath[],
+): string | undefined {
+  const id = object !== undefined && isEntries(object.data) ? object.data.get("id")?.data : undefined;
+  if (typeof id !== "string") return undefined;
+  return withDerivedMarks(schema, marks).some(({ path }) => isWithinPath(at("id"), path)) ? undefined : id;
+}

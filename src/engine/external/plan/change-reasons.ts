@@ -1,0 +1,141 @@
+/**
+ * @module Explains a planned change by combining the attached provider's decision with details from the external
+ * engine's plan.
+ */
+
+import type { Decision, InstancePlanAction, Reason } from "../../../revision/plan-decision.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
+import { BigFloat } from "../../../values/big-float.ts";
+import type { Json } from "../../../values/json/json-tree.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import type { Path, PathStep } from "../../../values/path.ts";
+import { isNull, nullValue, type Value } from "../../../values/value.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+
+export type PlannedAction = InstancePlanAction;
+
+/** One resource change from an external engine's plan. */
+export interface ExternalResourceChange {
+  readonly type: string;
+  readonly action: PlannedAction;
+  /** The prior object with its sensitivity marks. It is null for a creation. */
+  readonly before: Value;
+  readonly after: Value;
+  /** The engine's `action_reason`, such as `replace_because_tainted`. */
+  readonly reason: string | undefined;
+  readonly replacePaths: readonly (readonly Json[])[];
+}
+
+/** The information about the run that is needed to explain a change. */
+export interface ChangeExplanationContext {
+  readonly log: ProviderSideChannel;
+  /** Whether the plan was created in destroy mode. */
+  readonly destroys: boolean;
+  /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
+  readonly gone: Reason | undefined;
+  /**
+   * Returns the reason for deleting an instance whose resource block still exists, for example because its host was
+   * removed.
+   */
+  readonly removalReason: () => Reason;
+}
+
+/**
+ * Builds the {@link Decision} (action and reasons) for one resource change. The action comes from the engine's plan.
+ * The reasons come from the Conn3x provider, if it recorded any.
+ */
+export function explainChange(change: ExternalResourceChange, context: ChangeExplanationContext): Decision {
+  const { action, type, before, after } = change;
+  if (action === "none") return noChangeDecision;
+  const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
+  const prior = unmarkDeep(before).value;
+  const planned = unmarkDeep(after).value;
+  // For a forced replacement such as `-replace`, the engine sends the provider a null prior state. Look up the decision
+  // with null too.
+  const providerDecision = context.log.decision(
+    type,
+    forced === undefined ? prior : nullValue(prior.type),
+    planned,
+  );
+  const requiresReplace = change.replacePaths.map(pathFromJson);
+  const base = providerDecision ?? deriveDecision(prior, planned);
+  return {
+    ...base,
+    action,
+    reasons: forced === undefined ? determineReasons(change, base, context, requiresReplace) : [forced],
+    requiresReplace: providerDecision?.requiresReplace ?? requiresReplace,
+  };
+}
+
+/** The decision for an instance that needs no change. */
+export const noChangeDecision: Decision = {
+  action: "none",
+  reasons: [],
+  edits: [],
+  drift: [],
+  requiresReplace: [],
+};
+
+/**
+ * Derives the edits by comparing the prior and planned values. This is the fallback if the Conn3x provider recorded no
+ * decision, as for resources of other providers. The caller adds the action and the reasons.
+ */
+function deriveDecision(prior: Value, planned: Value): Decision {
+  return isNull(prior) || isNull(planned)
+    ? noChangeDecision
+    : { ...noChangeDecision, edits: findDifferences(prior, planned) };
+}
+
+function determineReasons(
+  { action, reason }: ExternalResourceChange,
+  { reasons, edits }: Decision,
+  { destroys, gone, removalReason }: ChangeExplanationContext,
+  requiresReplace: readonly Path[],
+): readonly Reason[] {
+  switch (action) {
+    case "create":
+      if (gone !== undefined) return [gone];
+      return reasons.length > 0 ? reasons : [{ kind: "create" }];
+    case "delete":
+      if (reason === "deposed") return [{ kind: "deposed" }];
+      if (destroys) return [{ kind: "destroy" }];
+      return [reason === "delete_because_each_key" ? removalReason() : { kind: "removed" }];
+    case "replace":
+      return reasons.length > 0 ? reasons : [{ kind: "cannot_update", paths: requiresReplace }];
+    default:
+      return reasons.length > 0
+        ? reasons
+        : [{ kind: "config", paths: toTopLevelPaths(edits.map(({ path }) => path)) }];
+  }
+}
+
+/**
+ * Returns the reason for a replacement that no attribute change caused, such as a tainted instance or `-replace`.
+ * Returns undefined for any other replacement.
+ */
+function findForcedReplacementReason(reason: string | undefined): Reason | undefined {
+  switch (reason) {
+    case "replace_because_tainted":
+      return { kind: "last_apply_failed" };
+    case "replace_by_request":
+      return { kind: "requested" };
+    case "replace_by_triggers":
+      return { kind: "dependency_updated" };
+    default:
+      return undefined;
+  }
+}
+
+/** Reduces paths to their top-level attributes and removes duplicates. */
+function toTopLevelPaths(paths: readonly Path[]): readonly Path[] {
+  const names = paths.flatMap(([step]) =>
+    step !== undefined && "attribute" in step ? [step.attribute] : listStepKeys(step),
+  );
+  return [...new Set(names)].map((attribute) => [{ attribute }]);
+}
+
+const listStepKeys = (step: PathStep | undefined): readonly string[] =>
+  step !== undefined && "key" in step ? [step.key] : [];
+
+const pathFromJson = (steps: readonly Json[]): Path =>
+  steps.map((step) => (step instanceof BigFloat ? { index: step.toNumber() } : { attribute: String(step) }));

@@ -1,0 +1,79 @@
+/**
+ * @module Maps a resource address in OpenTofu or Terraform output to its circuit, its step or handler, and its host.
+ */
+
+import type { Configuration } from "../../../compiler/index.ts";
+import {
+  formatCallPath,
+  formatModulePath,
+  type InstanceKey,
+  inModule,
+  parseAddress,
+  resourceAddress,
+  withoutDeposedKey,
+  withoutModuleKeys,
+} from "../../../values/address.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
+import {
+  getInstanceSubject,
+  type InstanceIdentity,
+  qualifyResource,
+} from "../../evaluate/resources/instance-identity.ts";
+
+export interface ResourceAddressParts {
+  /** The full address in the engine's notation, such as `module.a.conn3x_file.web__config["web1"]`. */
+  readonly address: string;
+  readonly type: string;
+  readonly name: string;
+  readonly key: InstanceKey;
+}
+
+/** A function that maps a resource instance address to its circuit, its step or handler, and its host. */
+export type InstanceIdentityResolver = (parts: ResourceAddressParts) => InstanceIdentity;
+
+/**
+ * Creates a function that maps a resource instance address to its circuit, step and host. It also handles instances
+ * that were removed from the configuration but are still in the state.
+ */
+export function createSubjectResolver(configuration: Configuration): InstanceIdentityResolver {
+  const byAddress = new Map(
+    [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) => {
+      const module = formatCallPath(path);
+      return resources.map((resource) => [inModule(module, resource.address), resource] as const);
+    }),
+  );
+  return ({ address, type, name, key }) => {
+    const noCircuit = { circuit: undefined, member: undefined, role: undefined, host: undefined };
+    if (!isConn3xType(type)) return { ...noCircuit, address };
+    const module = getModuleAddress(address);
+    const resource = resourceAddress({ module, type, name });
+    const configured = byAddress.get(withoutModuleKeys(resource));
+    return {
+      ...getInstanceSubject(configured && qualifyResource(configured, module), resource, key),
+      address,
+    };
+  };
+}
+
+/** Returns the module part of a resource or instance address, which may have a suffix such as `(deposed 1a2b3c4d)`. */
+function getModuleAddress(address: string): string {
+  if (!address.startsWith("module.")) return "";
+  const parsed = parseAddress(withoutDeposedKey(address));
+  return parsed === undefined ? "" : formatModulePath(parsed);
+}
+
+/** Returns the address of the resource that an instance belongs to. */
+export const getResourceAddress = ({
+  address,
+  type,
+  name,
+}: Pick<ResourceAddressParts, "address" | "type" | "name">): string =>
+  resourceAddress({ module: getModuleAddress(address), type, name });
+
+export const isConn3xType = (type: string): boolean => type.startsWith("conn3x_");
+
+/** Parses an instance address. Returns undefined if it is not the address of a managed resource. */
+export function parseAddressParts(address: string): ResourceAddressParts | undefined {
+  const parsed = parseAddress(withoutDeposedKey(address));
+  return parsed && { address, type: parsed.type, name: parsed.name, key: parsed.key };
+}

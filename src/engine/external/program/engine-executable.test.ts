@@ -1,0 +1,84 @@
+/** Tests engine detection with shell scripts that imitate supported, outdated and unrelated programs. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { findProgram } from "./engine-executable.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "conn3x-program-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+function writeFakeProgram(name: string, script: string): string {
+  const path = join(directory, name);
+  writeFileSync(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  return path;
+}
+
+const findProblem = (engine: string) => {
+  const found = findProgram(engine);
+  return "problem" in found ? found.problem : undefined;
+};
+
+describe("findProgram", () => {
+  test("checks the version without the user's TF_CLI_ARGS and TF_REATTACH_PROVIDERS", () => {
+    vi.stubEnv("TF_CLI_ARGS", "-input=false");
+    vi.stubEnv("TF_REATTACH_PROVIDERS", "{");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const script = '[ -z "${TF_CLI_ARGS+x}${TF_REATTACH_PROVIDERS+x}" ] && echo "OpenTofu v1.12.6"';
+    expect(findProblem(writeFakeProgram("bare", script))).toBeUndefined();
+  });
+
+  test("retries the version check if Ctrl-C interrupts it", () => {
+    const script = '[ -e "$0.asked" ] || { touch "$0.asked"; kill -INT $$; }\necho "OpenTofu v1.12.6"';
+    expect(findProblem(writeFakeProgram("interrupted", script))).toBeUndefined();
+  });
+
+  test("identifies OpenTofu and Terraform by their version output, regardless of the file name", () => {
+    const tofu = writeFakeProgram(
+      "a",
+      'test "$1" = version && echo "OpenTofu v1.12.6" && echo "on linux_amd64"',
+    );
+    expect(findProgram(tofu)).toEqual({
+      program: { path: tofu, product: "OpenTofu", version: "1.12.6" },
+    });
+    const terraform = writeFakeProgram("b", 'echo "Terraform v2.0.0-beta1"');
+    expect(findProgram(terraform)).toEqual({
+      program: { path: terraform, product: "Terraform", version: "2.0.0-beta1" },
+    });
+  });
+
+  test("disables Terraform's online update check", () => {
+    const path = writeFakeProgram("c", 'test "$CHECKPOINT_DISABLE" = 1 && echo "Terraform v1.11.4"');
+    expect(findProblem(path)).toBeUndefined();
+  });
+
+  test("finds the version when warnings precede it", () => {
+    expect(
+      findProblem(writeFakeProgram("d", 'echo; echo "Warning: something"; echo; echo "OpenTofu v1.13.0"')),
+    ).toBeUndefined();
+  });
+
+  test("rejects an outdated version and reports the minimum version", () => {
+    const old = findProblem(writeFakeProgram("e", 'echo "OpenTofu v1.11.9"'));
+    expect(old?.summary).toBe("OpenTofu is too old");
+    expect(old?.detail).toContain("1.11.9");
+    expect(old?.detail).toContain("OpenTofu 1.12 or later");
+    expect(findProblem(writeFakeProgram("f", 'echo "Terraform v0.15.5"'))?.summary).toBe(
+      "Terraform is too old",
+    );
+  });
+
+  test("reports a program that is missing, unrecognised or not executable", () => {
+    expect(findProblem("conn3x-no-such-engine")?.detail).toContain(
+      "program conn3x-no-such-engine was not found on the PATH",
+    );
+    expect(findProblem(join(directory, "none"))?.detail).toContain(
+      `program ${directory}/none was not found.`,
+    );
+    expect(findProblem(writeFakeProgram("g", "echo hello; exit 3"))?.detail).toContain(
+      'version output was "hello"',
+    );
+    writeFileSync(join(directory, "h"), "", { mode: 0o644 });
+    expect(findProblem(join(directory, "h"))?.summary).toBe("Failed to start engine");
+  });
+});

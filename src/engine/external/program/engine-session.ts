@@ -1,0 +1,155 @@
+/**
+ * @module Sets up an external engine for one Conn3x command. A session locates the program, attaches the Conn3x
+ * provider, and creates a private directory for plan files.
+ */
+import { join } from "node:path";
+import { type Configuration, isOverride } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import type { SessionPool } from "../../../host/ssh/index.ts";
+import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
+import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
+import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
+import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+import { readStateText } from "../state/external-state.ts";
+import type { ImportLoginInput } from "../state/import-logins.ts";
+import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
+import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
+import { type EngineProgram, findProgram } from "./engine-executable.ts";
+import { initialise, needsInitialising } from "./prepare-working-directory.ts";
+import { createProgramRunner, type EngineCommandRunner } from "./program-runner.ts";
+
+export interface EngineSessionOptions {
+  /** The engine to run: `tofu`, `terraform` or the path of either program. */
+  readonly engine: string;
+  /** The configuration of the working directory. */
+  readonly configuration: Configuration;
+  /** The SSH session pool for the whole command. The caller is responsible for closing it. */
+  readonly sessions: SessionPool;
+  /** The path of the state file, or undefined to use the engine's configured backend. */
+  readonly statePath: string | undefined;
+  /** Aborted by the first Ctrl-C. Running operations finish, but no new ones start. */
+  readonly signal?: AbortSignal;
+  /** Aborted by the second Ctrl-C. Running operations are abandoned. */
+  readonly forceSignal?: AbortSignal;
+}
+
+/** An external engine that is ready to run commands with the Conn3x provider attached. */
+export interface EngineSession {
+  readonly engine: EngineCommandRunner;
+  readonly attached: AttachedProvider;
+  /** Returns the path of a file in the session's private directory. */
+  file(name: string): string;
+  /** Stops the provider and removes the session's files. The connections to hosts stay open. */
+  close(): Promise<void>;
+}
+
+export type OpenEngineSessionResult =
+  | { readonly session: EngineSession; readonly problems?: undefined }
+  | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
+
+/** The setup that a particular command requires from an engine session. */
+export interface EngineSessionSetup {
+  /**
+   * Prepares the working directory after the engine has been located. If it returns errors, the session is not opened.
+   */
+  readonly prepare?: () => Promise<readonly Diagnostic[]>;
+  /**
+   * Whether the command refreshes resources. If so, the state is loaded in advance so that the reads can be batched per
+   * host.
+   */
+  readonly reads: boolean;
+  /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
+  readonly logins?: RefreshLoginResolverFactory;
+  /** An existing provider log to continue, such as the log from a saved plan. */
+  readonly log?: ProviderSideChannel;
+  /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
+  readonly isInit?: boolean;
+  /** Returns the objects to import and their configured logins. */
+  readonly imports?: () => ImportLoginInput;
+}
+
+/**
+ * The error for an `encryption` block under Terraform. Terraform rejects the block in a `.tf` file, but silently
+ * ignores `.tofu` files.
+ */
+const ignoredEncryptionError = errorDiagnostic(
+  "unsupported-state-encryption",
+  "Unsupported state encryption",
+  "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
+);
+
+/** Returns an error if the configuration may require encryption that Terraform would ignore. */
+function checkEncryption(configuration: Configuration): Diagnostic | undefined {
+  if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryptionError;
+  // Conn3x does not parse override files, so a `.tofu` override could hide an `encryption` block. Return the error
+  // about that file here, because the `state` commands otherwise ignore configuration errors.
+  const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);
+  return configuration.diagnostics.find(
+    ({ range }) => range !== undefined && isTofuOverride(range.file.name),
+  );
+}
+
+/**
+ * Opens an engine session. Failures to locate, prepare or initialise the engine are returned as problems instead of
+ * being thrown.
+ */
+export async function openSession(
+  options: EngineSessionOptions,
+  setup: EngineSessionSetup,
+): Promise<OpenEngineSessionResult> {
+  const { configuration, engine, sessions, signal, forceSignal } = options;
+  keepHeapSmallWhileWaiting();
+  const found = findProgram(engine);
+  if ("problem" in found) return { problems: [found.problem] };
+  const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
+  if (encryption !== undefined) return { problems: [encryption] };
+  const prepared = (await setup.prepare?.()) ?? [];
+  if (hasErrors(prepared)) return { problems: prepared };
+  const { program } = found;
+  const { path: directory, remove } = await makeRunDirectory();
+  let attached: AttachedProvider | undefined;
+  // A third Ctrl-C exits this process immediately, which must not leave plan or state files behind.
+  process.on("exit", remove);
+  const close = async (): Promise<void> => {
+    await attached?.close();
+    remove();
+    process.off("exit", remove);
+  };
+  try {
+    // This promise is only awaited when the engine reads a resource.
+    const stored = setup.reads
+      ? preloadStoredInstances(program, options).catch(() => [])
+      : Promise.resolve([]);
+    const { logins, log, imports } = setup;
+    attached = await attachProvider(directory, { sessions, stored, logins, log, imports });
+    const runner = createProgramRunner({
+      program,
+      configuration,
+      environment: attached.environment,
+      isHostDiagnostic: attached.log.isHostDiagnostic,
+      findUnsentFields: attached.findUnsentFields,
+      signal,
+      forceSignal,
+    });
+    const needsInit = setup.isInit !== true && needsInitialising(configuration);
+    const problems = needsInit ? await initialise(runner) : [];
+    if (hasErrors(problems)) {
+      await close();
+      return { problems };
+    }
+    return { session: { engine: runner, attached, file: (name) => join(directory, name), close } };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
+async function preloadStoredInstances(
+  program: EngineProgram,
+  { statePath, signal, forceSignal }: EngineSessionOptions,
+): Promise<readonly EngineStateInstance[]> {
+  const { text = "" } = await readStateText({ program, statePath, signal, forceSignal });
+  return parseStateInstances(text);
+}

@@ -1,0 +1,256 @@
+/**
+ * @module Records the attached provider's decisions, its failed reads and the objects that it left on hosts. The
+ * plug-in protocol has no fields for this information.
+ *
+ * The protocol does not identify the instance in a call either, so entries are keyed by object value, and instances
+ * with equal objects share an entry. A token in the planned private data would be unique to an instance. However,
+ * `show -json` omits private data, and engines change the internal format of plan files without notice.
+ */
+
+import {
+  adoptionKeys,
+  type Differences,
+  enforcedSettings,
+  type PlannedInstance,
+  type Provider,
+  type ReadResponse,
+  type RealNames,
+} from "../../../core/index.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { isWhollyKnown } from "../../../values/nested-values.ts";
+import { isNull, type Value } from "../../../values/value.ts";
+import { valueKey } from "../../../values/value-key.ts";
+import type { PlannedChange } from "../../plan.ts";
+import {
+  deserializeDecision,
+  type SerializedDecision,
+  serializeDecision,
+} from "../../saved/serialize-decision.ts";
+import { createSecretObjects } from "../plan/secret-objects.ts";
+
+/**
+ * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
+ * instructions for the apply, such as which objects to leave on their hosts.
+ */
+export interface ProviderSideChannel {
+  /**
+   * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep} and
+   * {@link hideOutput}.
+   */
+  watch(provider: Provider): Provider;
+  /**
+   * Looks up the provider's decision for a change.
+   *
+   * @param prior the prior object, or null for a creation or a forced replacement
+   * @param planned the planned object, which for a replacement is the new object
+   * @returns the decision, or undefined if none was recorded
+   */
+  decision(type: string, prior: Value, planned: Value): Decision | undefined;
+  /** Checks whether the provider failed to read a stored or planned object from its host. */
+  wasUnread(type: string, object: Value): boolean;
+  /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
+  retryRead(change: PlannedChange): Promise<ReadResponse> | undefined;
+  /** Checks whether the engine requested a read of a stored object, regardless of the result. */
+  wasRead(type: string, stored: Value): boolean;
+  /** Checks whether a diagnostic came from a read and applies to the whole host rather than to one instance. */
+  isHostDiagnostic(diagnostic: Diagnostic): boolean;
+  /** Checks whether a deletion left the object on its host. */
+  wasKept(type: string, prior: Value): boolean;
+  /**
+   * Checks whether a step with a result, such as `command`, needed no operations. Always returns false if its
+   * inputs were unknown at plan time.
+   */
+  wasIdle(type: string, planned: Value): boolean;
+  /** Records that an object must stay on its host even if the engine requests its deletion. */
+  keep(type: string, prior: Value, because: KeepOnHostReason): void;
+  /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
+  keepReason(type: string, prior: Value): KeepOnHostReason | undefined;
+  /**
+   * Records that the plan adopts an existing object. If the object has disappeared by apply time, the apply fails
+   * instead of creating it.
+   */
+  adopt(type: string, planned: Value): void;
+  /**
+   * Returns the aliases that the host reported for an object during the refresh, or undefined if this process did not
+   * refresh it.
+   */
+  realNames(type: string, prior: Value): RealNames | undefined;
+  /** Returns the description of a refreshed object's drift, in a form that can be spread into its planned change. */
+  differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
+  /** Sets the login to use instead of the stored login when an object is deleted. */
+  setDeletionLogin(type: string, prior: Value, login: Value): void;
+  /**
+   * Hides the command output for a resource instance. It is used if a sensitive value is assigned to an ordinary
+   * attribute, because the output could leak that value.
+   */
+  hideOutput(type: string, prior: Value, planned: Value): void;
+  /**
+   * Returns the data for detecting conflicts between a planned object and other instances, or undefined if no such
+   * object was planned.
+   */
+  desiredObject(type: string, planned: Value): DesiredObject | undefined;
+  /** Checks whether any planned configuration contains values that are unknown until the apply. */
+  hasUnknown(): boolean;
+  /** Returns the entries that a saved plan needs, in a form that can be serialised as JSON. */
+  serialise(): SavedSideChannelData;
+}
+
+/** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
+export type DesiredObject = Pick<PlannedInstance, "wanted" | "realNames">;
+
+/** The part of a provider log that is stored in a saved plan. */
+export interface SavedSideChannelData {
+  readonly decisions: readonly {
+    readonly prior: string;
+    readonly planned: string;
+    readonly decision: SerializedDecision;
+  }[];
+  readonly unread: readonly string[];
+  readonly read: readonly string[];
+  readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
+  readonly differences?: readonly (readonly [object: string, differences: Differences])[];
+}
+
+interface RecordedPlanDecision {
+  readonly planned: string;
+  readonly decision: Decision;
+}
+
+const objectKey = (type: string, object: Value): string => `${type} ${valueKey(object)}`;
+
+const diagnosticKey = ({ severity, summary, detail }: Diagnostic): string =>
+  JSON.stringify([severity, summary, detail.trim()]);
+
+/**
+ * Creates a provider log.
+ *
+ * @param saved the serialised entries of an earlier log to start from
+ */
+export function createProviderLog(
+  saved: SavedSideChannelData = { decisions: [], unread: [], read: [], keeps: [] },
+): ProviderSideChannel {
+  const entries = new Map<string, RecordedPlanDecision[]>();
+  const unread = new Set(saved.unread);
+  const read = new Set(saved.read);
+  const failedReads = new Map<string, () => Promise<ReadResponse>>();
+  const kept = new Set<string>();
+  const idle = new Set<string>();
+  const toKeep = new Map(saved.keeps);
+  const adopted = new Set<string>();
+  const logins = new Map<string, Value>();
+  const hostDiagnostics = new Set<string>();
+  const secrets = createSecretObjects();
+  const wants = new Map<string, DesiredObject>();
+  const realNames = new Map<string, RealNames>();
+  const differences = new Map(saved.differences);
+  let hasUnknown = false;
+  const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
+    const others = entries.get(prior);
+    if (others === undefined) entries.set(prior, [entry]);
+    else others.push(entry);
+  };
+  for (const { prior, planned, decision } of saved.decisions)
+    addEntry(prior, { planned, decision: deserializeDecision(decision) });
+  return {
+    watch: (provider) => ({
+      ...provider,
+      async readResource(request) {
+        const response = await provider.readResource(request);
+        const key = objectKey(request.type, request.current);
+        read.add(key);
+        for (const diagnostic of response.diagnostics)
+          if (diagnostic.attribute === undefined) hostDiagnostics.add(diagnosticKey(diagnostic));
+        if (response.realNames !== undefined)
+          realNames.set(objectKey(request.type, response.state), response.realNames);
+        if (response.differences !== undefined)
+          differences.set(objectKey(request.type, response.state), response.differences);
+        if (response.unread) {
+          unread.add(key);
+          failedReads.set(key, () => provider.readResource(request));
+        } else unread.delete(key);
+        return response;
+      },
+      async planResource(request) {
+        const response = await provider.planResource(request);
+        const prior = objectKey(request.type, request.prior);
+        const schema = provider.schema.resources.get(request.type);
+        if (schema !== undefined && !isNull(request.config)) {
+          hasUnknown ||= !isWhollyKnown(request.config);
+          const real = response.realNames ?? realNames.get(prior);
+          wants.set(objectKey(request.type, response.planned), {
+            wanted: enforcedSettings(schema, request.config),
+            ...(real === undefined ? {} : { realNames: real }),
+          });
+        }
+        if (response.decision.action === "none") return response;
+        addEntry(prior, {
+          planned: valueKey(response.planned),
+          decision: response.decision,
+        });
+        if (response.unseen) unread.add(objectKey(request.type, response.planned));
+        return response;
+      },
+      async applyResource(request) {
+        const key = objectKey(request.type, request.prior);
+        if (isNull(request.planned) && toKeep.has(key)) {
+          kept.add(key);
+          return { state: request.planned, private: new Uint8Array(), diagnostics: [], kept: true };
+        }
+        const adopts =
+          adopted.size > 0 && adoptionKeys(request.type, request.planned).some((one) => adopted.has(one));
+        const sensitive = secrets.has(request.type, request.prior, request.planned);
+        const login = isNull(request.planned) ? logins.get(key) : undefined;
+        const response = await provider.applyResource({
+          ...request,
+          ...(sensitive && { sensitive }),
+          ...(login && { login }),
+          ...(adopts && { adopts }),
+          ...(toKeep.has(key) && { keepsObject: true }),
+        });
+        if (response.kept === true) kept.add(key);
+        if (response.idle) idle.add(objectKey(request.type, request.planned));
+        return response;
+      },
+    }),
+    decision(type, prior, planned) {
+      const found = entries.get(objectKey(type, prior)) ?? [];
+      const key = valueKey(planned);
+      const exact = found.findLast((entry) => entry.planned === key);
+      // The engine plans a replacement twice and shows the second result, which may differ from the recorded value. If
+      // no entry matches exactly, fall back to the latest `replace` decision.
+      return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
+    },
+    wasUnread: (type, stored) => unread.has(objectKey(type, stored)),
+    retryRead: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
+    wasRead: (type, stored) => read.has(objectKey(type, stored)),
+    isHostDiagnostic: (diagnostic) => hostDiagnostics.has(diagnosticKey(diagnostic)),
+    wasKept: (type, prior) => kept.has(objectKey(type, prior)),
+    wasIdle: (type, planned) => idle.size > 0 && idle.has(objectKey(type, planned)),
+    keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
+    keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
+    adopt(type, planned) {
+      for (const key of adoptionKeys(type, planned)) adopted.add(key);
+    },
+    realNames: (type, prior) => realNames.get(objectKey(type, prior)),
+    differences(type, refreshed) {
+      const found =
+        differences.size === 0 ? undefined : differences.get(objectKey(type, unmarkDeep(refreshed).value));
+      return found === undefined ? {} : { differences: found };
+    },
+    setDeletionLogin: (type, prior, login) => void logins.set(objectKey(type, prior), login),
+    hideOutput: secrets.add,
+    desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
+    hasUnknown: () => hasUnknown,
+    serialise: () => ({
+      decisions: [...entries].flatMap(([prior, found]) =>
+        found.map(({ planned, decision }) => ({ prior, planned, decision: serializeDecision(decision) })),
+      ),
+      unread: [...unread],
+      read: [...read],
+      keeps: [...toKeep],
+      ...(differences.size > 0 && { differences: [...differences] }),
+    }),
+  };
+}

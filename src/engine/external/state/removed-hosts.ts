@@ -1,0 +1,33 @@
+/**
+ * @module Implements `on_host_gone` for OpenTofu and Terraform. This setting controls how Conn3x handles the remaining
+ * resources of a host that was removed from the configuration and is no longer reachable.
+ */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { forgetsGoneHosts, goneHostWarning, isChangeOnGoneHost } from "../../plan/stored/plan-deletions.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
+import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
+
+/**
+ * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
+ * the attached provider is instructed to remove their objects from the state only.
+ */
+export function handleGoneHosts(
+  plan: Plan,
+  loaded: Pick<LoadedConfiguration, "circuits">,
+  log: ProviderSideChannel,
+): Plan {
+  if (plan.mode !== "normal") return plan;
+  const reported = new Map<string, Diagnostic>();
+  const changes = plan.changes.map((change): PlannedChange => {
+    const { host, unread, decision } = change;
+    if (decision.keeps !== undefined || !isChangeOnGoneHost({ host, unread, decision })) return change;
+    const forgets = forgetsGoneHosts(loaded, change);
+    reported.set(`${change.circuit} ${host}`, goneHostWarning(change, forgets));
+    if (!forgets) return change;
+    log.keep(change.type, unmarkDeep(change.before).value, "host_gone");
+    return { ...change, decision: { ...decision, keeps: "host_gone" } };
+  });
+  return { ...plan, changes, diagnostics: [...plan.diagnostics, ...reported.values()] };
+}

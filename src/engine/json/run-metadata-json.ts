@@ -1,0 +1,44 @@
+/** @module Builds the top-level `conn3x` object of a JSON plan, which describes the run as a whole. */
+import type { Configuration } from "../../compiler/index.ts";
+import { providerSchema } from "../../core/index.ts";
+import { isSecretName } from "../../diagnostics/source-masking.ts";
+import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { isNull, objectValue } from "../../values/value.ts";
+import type { Plan } from "../plan.ts";
+import { createRootEvaluator } from "../static-plan.ts";
+import { exactJson } from "./exact-json.ts";
+import { getProviderLogin } from "./resource-declarations.ts";
+import type { JsonObject, Snapshot } from "./snapshot.ts";
+
+export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot["conn3x"], "left_out"> => ({
+  mode: plan.mode,
+  hosts: countHosts(plan),
+  rollouts: plan.rollouts ?? [],
+  ssh: evaluateLoginDefaults(plan, configuration),
+});
+
+/** Counts the hosts in a plan. Outside circuits, hosts have no names and are identified by their SSH address. */
+function countHosts({ changes, leftOut = [], coverage }: Plan): number {
+  const names = [...changes, ...leftOut].map(
+    ({ host, before, after }) => host ?? getPath(isNull(after) ? before : after, at("ssh", "address"))?.data,
+  );
+  return Math.max(coverage?.hosts.all ?? 0, new Set(names.filter((name) => typeof name === "string")).size);
+}
+
+/**
+ * Evaluates the provider's `ssh` block. Login secrets must never be stored, so any value that could contain one is
+ * omitted.
+ */
+function evaluateLoginDefaults(plan: Plan, configuration: Configuration): JsonObject {
+  const written = [...getProviderLogin(configuration)].filter(([name]) => !isSecretName(name));
+  if (written.length === 0) return {};
+  const evaluate = createRootEvaluator(
+    { configuration, variables: [], provider: { schema: providerSchema } },
+    plan,
+  );
+  const plain = written
+    .map(([name, expression]) => [name, evaluate(expression).value] as const)
+    .filter(([, { marks, data }]) => !marks?.size && !isElements(data) && !isEntries(data));
+  return JSON.parse(exactJson(objectValue(new Map(plain))));
+}

@@ -1,0 +1,99 @@
+/** @module Determines which changes to other instances cause an instance's planned change (rule X4). */
+
+import { isChanging, withCauses } from "../../revision/dependency-causes.ts";
+import type { DependencyChange } from "../../revision/plan-decision.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
+
+/**
+ * Returns an instance's dependencies that the plan updates or replaces, sorted by address. References through locals,
+ * variables and outputs are included.
+ */
+export function changingDependencies(
+  instance: Pick<PlannedInstance, "accesses" | "subject">,
+  planned: ReadonlyMap<string, readonly PlannedInstance[]>,
+): readonly DependencyChange[] {
+  const among = new Map<string, Map<InstanceKey, PlannedInstance>>();
+  for (const { resource } of instance.accesses) {
+    if (!among.has(resource)) among.set(resource, indexChangingInstances(planned.get(resource) ?? []));
+  }
+  return findReferencedInstances(instance, among)
+    .map(({ subject, decision }) => ({
+      address: subject.address,
+      action: decision.action === "replace" ? ("replace" as const) : ("update" as const),
+    }))
+    .sort((a, b) => compareText(a.address, b.address));
+}
+
+const changingLists = new WeakMap<readonly PlannedInstance[], Map<InstanceKey, PlannedInstance>>();
+
+/**
+ * Returns the instances of a resource that are updated or replaced. The result is cached for all instances that refer
+ * to the resource.
+ */
+function indexChangingInstances(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
+  const known = changingLists.get(instances);
+  if (known !== undefined) return known;
+  const found = new Map(instances.filter(isChanging).map((instance) => [instance.key, instance]));
+  changingLists.set(instances, found);
+  return found;
+}
+
+/**
+ * Annotates each planned change with the addresses of the changing dependencies that caused it.
+ *
+ * @param others must include every instance that `instances` refer to
+ */
+export function withReasons(
+  instances: readonly PlannedInstance[],
+  others = instances,
+): readonly PlannedInstance[] {
+  const all = indexByResource(others);
+  const changing = indexByResource(others.filter(isChanging));
+  return instances.map((instance) => {
+    const among = (index: PlannedInstancesByResource) => () =>
+      findReferencedInstances(instance, index).map(({ subject, decision }) => ({
+        address: subject.address,
+        decision,
+      }));
+    const referred = { all: among(all), changing: among(changing) };
+    const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
+    return decision === instance.decision ? instance : { ...instance, decision };
+  });
+}
+
+type PlannedInstancesByResource = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
+
+/** Indexes instances by resource address and then by instance key. */
+export function indexByResource(instances: readonly PlannedInstance[]): PlannedInstancesByResource {
+  const found = new Map<string, Map<InstanceKey, PlannedInstance>>();
+  for (const instance of instances) {
+    const resource = found.get(instance.resource) ?? new Map<InstanceKey, PlannedInstance>();
+    found.set(instance.resource, resource.set(instance.key, instance));
+  }
+  return found;
+}
+
+/** Returns the instances in `among` that the given instance's configuration refers to. */
+export function findReferencedInstances(
+  { accesses, subject }: Pick<PlannedInstance, "accesses" | "subject">,
+  among: PlannedInstancesByResource,
+): readonly PlannedInstance[] {
+  const found = new Set<PlannedInstance>();
+  for (const { resource, of, key } of accesses) {
+    const instances = among.get(resource);
+    if (instances === undefined) continue;
+    if (of === "one") {
+      const one = instances.get(key);
+      if (one !== undefined) found.add(one);
+      continue;
+    }
+    for (const other of instances.values()) {
+      // Within a circuit, a reference to another step covers only that step's instances on the same host.
+      const elsewhere = other.subject.circuit === subject.circuit && other.subject.host !== subject.host;
+      if (!elsewhere) found.add(other);
+    }
+  }
+  return [...found];
+}

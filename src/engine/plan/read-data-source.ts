@@ -1,0 +1,48 @@
+/** @module Reads one instance of a data source during planning or apply. */
+import type { Provider } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
+import type { Value } from "../../values/value.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import { failedPostconditions, failedPreconditions } from "./checks/instance-conditions.ts";
+import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";
+import { markedObject } from "./planned-instance.ts";
+
+/**
+ * Evaluates and reads a data source instance, and checks its conditions.
+ *
+ * @returns the diagnostics and the marked object. The object is absent after an error, or if the configuration is
+ *   partly unknown.
+ */
+export async function readData(
+  { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,
+  scopes: ScopeFactory,
+  provider: Provider,
+): Promise<{ readonly object?: Value; readonly diagnostics: readonly Diagnostic[] }> {
+  const { type } = loaded;
+  const diagnostics: Diagnostic[] = [];
+  const passes = (found: readonly Diagnostic[]): boolean => {
+    diagnostics.push(...found);
+    return !hasErrors(found);
+  };
+  if (!passes(failedPreconditions(loaded, self, scopes))) return { diagnostics };
+  const configured = evaluateInstanceConfig({ loaded, self, refreshed: undefined }, scopes, [], passes);
+  if (configured === undefined) return { diagnostics };
+  const { config, marks } = configured;
+  const invalid = withoutSecrets(provider.validateDataConfig(type.name, config), config, marks);
+  if (!passes(invalid) || !isWhollyKnown(config)) return { diagnostics };
+  const sensitivePaths = marks.map(({ path }) => path);
+  const read = await provider.readData({
+    type: type.name,
+    config,
+    sensitive: marks.length > 0,
+    sensitivePaths,
+  });
+  if (!passes(withoutSecrets(read.diagnostics, config, marks))) return { diagnostics };
+  const object = markedObject(type, read.state, [...marks, ...findSensitivePaths(type, read.state)]);
+  return passes(failedPostconditions(loaded, self, object, scopes))
+    ? { object, diagnostics }
+    : { diagnostics };
+}

@@ -1,0 +1,174 @@
+/** @module Plans the deletion of stored instances that were removed from the configuration or are being destroyed. */
+
+import type { Configuration } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
+import { isNull } from "../../../values/value.ts";
+import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
+import type { PlannedChange } from "../../plan.ts";
+import type { PlannedInstance } from "../planned-instance.ts";
+import type { PlanningState } from "../planning-state.ts";
+import { collectRemovedBlocks, type DeclaredRemoval, matchesRemovedBlock } from "./declared-removals.ts";
+import { sortForDestroy } from "./destroy-order.ts";
+import { planDelete } from "./plan-delete.ts";
+import type { RefreshedInstance } from "./refresh.ts";
+import { instanceRemovalReason } from "./removal-reason.ts";
+
+/**
+ * Plans the deletion of all selected objects that are no longer needed, including deposed objects. The result is in
+ * destroy order.
+ */
+export async function planDeletes(
+  planning: PlanningState,
+  problems: DiagnosticCollector,
+): Promise<readonly PlannedInstance[]> {
+  const { loaded, mode, refreshed, provider } = planning;
+  const toDelete: RefreshedInstance[] = [];
+  // Objects from an interrupted create are also managed by Conn3x, so they are deleted like any other object.
+  for (const [address, instances] of [...refreshed, ...planning.interruptedCreates]) {
+    const kept = new Set(planning.planned.get(address)?.map(({ key }) => key));
+    for (const [key, instance] of instances) {
+      const { subject } = instance;
+      const isObsolete = !kept.has(key) && !isNull(instance.object);
+      if (isObsolete && planning.selection.includes(address, subject)) toDelete.push(instance);
+    }
+  }
+  for (const instance of planning.deposed) {
+    const exists = !isNull(instance.object);
+    if (exists && planning.selection.includes(instance.resource, instance.subject)) toDelete.push(instance);
+  }
+  const removed = collectRemovedBlocks(loaded.configuration);
+  const deletes = await Promise.all(
+    toDelete.map((instance) =>
+      planDelete(
+        instance,
+        loaded.resources.get(instance.resource),
+        deleteReason(planning, instance, mode),
+        provider,
+        problems,
+        removed.some((block) => !block.destroy && matchesRemovedBlock(block, instance)),
+      ),
+    ),
+  );
+  const planned = deletes.filter((instance) => instance !== undefined);
+  return sortForDestroy(
+    planned.map((instance) => forgetIfRequested(planning, removed, instance, problems)),
+    loaded,
+  );
+}
+
+function deleteReason(
+  planning: PlanningState,
+  instance: RefreshedInstance,
+  mode: PlanningState["mode"],
+): Reason {
+  if (instance.stored.deposed !== undefined) return { kind: "deposed" };
+  return mode === "destroy" ? { kind: "destroy" } : removalReason(planning, instance);
+}
+
+/**
+ * Determines whether an instance is deleted because its host left the circuit, or because the step or its key was
+ * removed.
+ */
+function removalReason({ loaded, planned }: PlanningState, { resource, subject }: RefreshedInstance): Reason {
+  if (!loaded.resources.has(resource)) return { kind: "removed" };
+  const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
+  return instanceRemovalReason(loaded, subject, hostStays);
+}
+
+/**
+ * Makes a deletion remove the instance from the state without touching the host. This happens in two cases: a `removed`
+ * block requests it, or the host is gone and the circuit sets `on_host_gone = "forget"`.
+ */
+function forgetIfRequested(
+  planning: PlanningState,
+  removed: readonly DeclaredRemoval[],
+  instance: PlannedInstance,
+  problems: DiagnosticCollector,
+): PlannedInstance {
+  const { loaded } = planning;
+  const block = removed.find((one) => matchesRemovedBlock(one, instance));
+  if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
+  if (!planning.refresh || !isOnGoneHost(instance)) return instance;
+  const forgets = forgetsGoneHosts(loaded, instance.subject);
+  problems.report(goneHostWarning(instance.subject, forgets));
+  return forgets ? withKeptObject(instance, "host_gone") : instance;
+}
+
+const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): PlannedInstance => ({
+  ...instance,
+  decision: { ...instance.decision, keeps },
+});
+
+/**
+ * Checks whether an instance is being deleted from a host that was removed from the configuration and is unreachable.
+ */
+export const isOnGoneHost = ({ subject, existing, decision }: PlannedInstance): boolean =>
+  isChangeOnGoneHost({ host: subject.host, unread: existing?.unread, decision });
+
+/** Performs the check of {@link isOnGoneHost} on a planned change. */
+export const isChangeOnGoneHost = ({
+  host,
+  unread,
+  decision: { action, reasons },
+}: Pick<PlannedChange, "host" | "decision"> & { readonly unread: boolean | undefined }): boolean =>
+  host !== undefined &&
+  unread === true &&
+  action === "delete" &&
+  reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
+
+/** Checks whether the instance's circuit sets `on_host_gone = "forget"`. */
+export const forgetsGoneHosts = (
+  { circuits }: Pick<LoadedConfiguration, "circuits">,
+  { circuit }: InstanceIdentity,
+): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
+
+/**
+ * Returns the warning for a removed host that is unreachable.
+ *
+ * @param forgets the result of {@link forgetsGoneHosts}
+ */
+export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Diagnostic =>
+  forgets ? forgottenHostWarning(subject) : unreachableHostWarning(subject);
+
+/** Returns the sentences that explain how to deal with a removed host that is unreachable. */
+export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
+  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, or set on_host_gone = "forget" in circuit ${circuit}.`;
+
+const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
+  warningDiagnostic(
+    "removed-host-unreachable",
+    "Removed host is unreachable",
+    `${subject.host} is no longer in the configuration and is unreachable. Its objects cannot be destroyed, so the apply will fail. ${goneHostAdvice(subject)}`,
+    { host: subject.host! },
+  );
+
+const forgottenHostWarning = (subject: InstanceIdentity): Diagnostic =>
+  warningDiagnostic(
+    "host-forgotten",
+    "Unreachable host will be removed from the state",
+    `${subject.host} is no longer in the configuration and is unreachable. Because on_host_gone = "forget" is set, its objects will be removed from the state without being destroyed.`,
+    { host: subject.host! },
+  );
+
+/**
+ * Returns an error for each root circuit that has instances in the state but no `hosts` argument. Omitting `hosts` is
+ * valid syntax for a reusable circuit, so deleting that line by mistake would otherwise destroy everything that the
+ * circuit manages.
+ */
+export const checkMissingHosts = (
+  { circuits }: Pick<Configuration, "circuits">,
+  instances: readonly Pick<InstanceIdentity, "circuit">[],
+): readonly Diagnostic[] =>
+  circuits
+    .filter(({ name, isCalled }) => isCalled && instances.some(({ circuit }) => circuit === name))
+    .map(({ name, range }) =>
+      errorDiagnostic(
+        "circuit-hosts-missing",
+        `Missing hosts in circuit "${name}"`,
+        "The circuit no longer sets hosts, but the state still contains its objects, which would all be destroyed. Restore the hosts argument, or set hosts = {} if you intend to destroy them.",
+        { range },
+      ),
+    );

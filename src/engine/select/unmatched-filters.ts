@@ -1,0 +1,104 @@
+/**
+ * @module Reports selection options that match nothing. They are errors, because a misspelled name would make a run
+ * apply too little or too much.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isHostSelected, numberRangeHint } from "../evaluate/hosts/host-pattern.ts";
+import type { Inventory } from "../evaluate/hosts/inventory.ts";
+import {
+  checkHostPattern,
+  hostAndGroupNames,
+  unknownGroupsError,
+  unknownNameError,
+} from "../evaluate/hosts/unknown-host.ts";
+import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
+import type { SelectableResource } from "./selectable-resources.ts";
+import {
+  byAddress,
+  byCircuit,
+  byStep,
+  byTag,
+  matchesAllInstances,
+  type SelectionFilter,
+} from "./selection-filters.ts";
+import type { RunFilterOptions } from "./selection-options.ts";
+import { formatStepPath } from "./step-pattern.ts";
+
+export interface SelectableInstance {
+  readonly candidate: SelectableResource;
+  readonly subject: InstanceIdentity;
+  readonly chosen: boolean;
+}
+
+export function checkSelectionNames(
+  { target, circuit, step, tags, skipTags, exclude, limit }: Required<RunFilterOptions>,
+  candidates: readonly SelectableResource[],
+  seen: readonly SelectableInstance[],
+  inventory: Inventory,
+): readonly Diagnostic[] {
+  const matchesNothing = (by: (names: readonly string[]) => SelectionFilter) => (name: string) => {
+    const criterion = by([name]);
+    return (
+      !candidates.some((candidate) => matchesAllInstances(criterion, candidate)) &&
+      !seen.some(({ candidate, subject }) => criterion.matches(candidate, subject))
+    );
+  };
+  const all = (names: "addresses" | "circuits" | "tags") => candidates.flatMap((one) => one[names]);
+  const addresses = () => [...all("addresses"), ...seen.map(({ subject }) => subject.address)];
+  const hosts = [...new Set([...inventory.hosts, ...seen.flatMap(({ subject }) => subject.host ?? [])])];
+  const excludedHosts = exclude.filter(matchesNothing(byAddress)).filter(matchesNothing(byStep));
+  return [
+    ...target.filter(matchesNothing(byAddress)).map((name) => unknownNameError("address", name, addresses())),
+    ...circuit
+      .filter(matchesNothing(byCircuit))
+      .map((name) => unknownNameError("circuit", name, all("circuits"))),
+    ...step
+      .filter(matchesNothing(byStep))
+      .map((name) =>
+        unknownNameError(
+          "step or handler",
+          name,
+          listStepSuggestions(name, candidates),
+          numberRangeHint(name),
+        ),
+      ),
+    ...[...tags, ...skipTags]
+      .filter(matchesNothing(byTag))
+      .map((name) => unknownNameError("tag", name, all("tags"))),
+    ...checkLimitPatterns(limit, hosts, inventory),
+    ...excludedHosts.flatMap((name) => {
+      if (checkHostPattern(name, hosts, inventory) === undefined) return [];
+      const known = [
+        ...addresses(),
+        ...listStepSuggestions(name, candidates),
+        ...hostAndGroupNames(hosts, inventory),
+      ];
+      return [
+        unknownGroupsError(name, inventory) ??
+          unknownNameError("address, step or host", name, known, numberRangeHint(name)),
+      ];
+    }),
+  ];
+}
+
+/** Returns the step paths to suggest for a pattern, shortened to the pattern's number of segments. */
+function listStepSuggestions(pattern: string, candidates: readonly SelectableResource[]): readonly string[] {
+  const parts = pattern.split("/").length;
+  return candidates.flatMap(({ path }) =>
+    path.slice(1).map((_, i) => formatStepPath(path.slice(0, i + 2).slice(-parts))),
+  );
+}
+
+/** Returns errors for `-limit` patterns that match no host, either individually or in combination. */
+export function checkLimitPatterns(
+  patterns: readonly string[],
+  hosts: readonly string[],
+  inventory: Inventory,
+): readonly Diagnostic[] {
+  const problems = patterns.flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? []);
+  if (patterns.length === 0 || problems.length > 0) return problems;
+  if (hosts.some((host) => isHostSelected(patterns, host, inventory.groupsOf(host)))) return [];
+  const detail =
+    "To be selected, a host must match at least one pattern without a prefix, every pattern that starts with &, and no pattern that starts with !.";
+  return [errorDiagnostic("no-hosts-selected", `No hosts match -limit ${patterns.join(",")}`, detail)];
+}

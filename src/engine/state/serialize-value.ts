@@ -1,0 +1,73 @@
+/** @module Serialises values as JSON for state files, with object keys in the same order as in OpenTofu. */
+
+import { BigFloat } from "../../values/big-float.ts";
+import { jsonText, typeToJson } from "../../values/json/json.ts";
+import { memoize } from "../../values/memoize.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { Type } from "../../values/type.ts";
+import type { Value } from "../../values/value.ts";
+
+/**
+ * Serialises a value as JSON, without its marks. Wherever `type` is dynamic, the actual type is stored with the value.
+ *
+ * @throws RangeError if the value contains an unknown value or an infinite number
+ */
+export function serializeValue(value: Value, type: Type): string {
+  const { data } = value;
+  if (type.kind === "dynamic" && value.type.kind !== "dynamic") {
+    return `{"value":${serializeValue(value, value.type)},"type":${serializeType(value.type)}}`;
+  }
+  if (data === null || typeof data === "boolean") return String(data);
+  if (typeof data === "string") return JSON.stringify(data);
+  if (data instanceof BigFloat) return serializeNumber(data);
+  if (isElements(data))
+    return `[${data.map((element, i) => serializeValue(element, elementType(type, i, element))).join(",")}]`;
+  if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
+  let head = "";
+  const parts = ["{"];
+  for (const [name, label] of value.type.kind === "object"
+    ? attributeLabels(value.type.attributes)
+    : labels([...data.keys()])) {
+    const inner = data.get(name)!;
+    const wanted = memberType(type, name, inner);
+    parts.push(label);
+    // The `ssh` block is about half of an instance's JSON and is often the same for many instances. Concatenating
+    // with `+` lets V8 share that string in memory, whereas `join` would copy it.
+    if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + serializeLogin(inner);
+    else parts.push(serializeValue(inner, wanted));
+  }
+  parts.push("}");
+  return head + parts.join("");
+}
+
+/** Sorts object keys and pairs each with the JSON text that precedes its value. */
+const labels = (names: readonly string[]) =>
+  names
+    .toSorted(compareText)
+    .map((name, i) => [name, `${i === 0 ? "" : ","}${JSON.stringify(name)}:`] as const);
+
+const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
+
+/** Serialises an `ssh` block with a cache, because all instances on a host share the same login. */
+const serializeLogin = memoize((login: Value): string => serializeValue(login, login.type));
+
+/** Serialises a type as JSON, such as `["list","string"]`. */
+export const serializeType = (type: Type): string => jsonText(typeToJson(type));
+
+function serializeNumber(number: BigFloat): string {
+  if (!number.isFinite) throw new RangeError("An infinite number cannot be stored in the state");
+  return number.toString();
+}
+
+function elementType(type: Type, index: number, element: Value): Type {
+  if (type.kind === "tuple") return type.elements[index] ?? element.type;
+  return "element" in type ? type.element : element.type;
+}
+
+function memberType(type: Type, name: string, member: Value): Type {
+  if (type.kind === "map") return type.element;
+  return type.kind === "object" && Object.hasOwn(type.attributes, name)
+    ? type.attributes[name]!
+    : member.type;
+}

@@ -1,0 +1,90 @@
+/** @module Groups the names of login settings by where they are allowed and whether they may be stored. */
+
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
+import { sshBlock } from "./schema.ts";
+
+const sshSettings: readonly string[] = [...Object.keys(sshBlock.attributes), ...Object.keys(sshBlock.blocks)];
+
+/**
+ * The login settings that a circuit's `ssh` block accepts, in schema order with `bastion` last. `address` is excluded
+ * because it is set in `hosts`.
+ */
+export const sharedSshSettings: readonly string[] = sshSettings.filter(
+  (name) => name !== "address" && name !== "login",
+);
+
+/** The attribute names that are allowed in a host object. */
+export const hostSettings: readonly string[] = ["address", "vars", "groups", ...sharedSshSettings];
+
+/** The login settings that must not be stored with a resource. The secrets of bastions are listed separately. */
+export const secretSettings: readonly string[] = sharedSshSettings.filter(
+  (name) => sshBlock.attributes[name]?.sensitive,
+);
+
+/** The login settings that may be stored in the state. */
+export const plainSettings: readonly string[] = sharedSshSettings.filter(
+  (name) => !secretSettings.includes(name),
+);
+
+/**
+ * The setting names that are reserved for a later version. Using one is an error, so that it is not silently ignored.
+ */
+export const reservedSettings: readonly string[] = ["connect_wait"].filter(
+  (name) => !sshSettings.includes(name),
+);
+
+/**
+ * Returns advice for a setting that exists but is not allowed in a circuit's `ssh` block, or undefined for other names.
+ */
+export const getSettingAdvice = (name: string): string | undefined =>
+  name === "address"
+    ? 'Set the address of each host in the circuit\'s "hosts" argument.'
+    : name === "login"
+      ? "Conn3x fills in this setting automatically when a login uses a password or another secret."
+      : undefined;
+
+/**
+ * Checks whether a setting name is allowed, and reports an error if it is not.
+ *
+ * @param blockDescription the enclosing block as it is named in the message, such as `a host`
+ */
+export function checkSshSetting(
+  name: string,
+  range: SourceRange,
+  allowed: readonly string[],
+  blockDescription: string,
+  report: DiagnosticCallback,
+): boolean {
+  if (allowed.includes(name)) return true;
+  report(
+    reservedSettings.includes(name)
+      ? unsupportedFeatureError(name, blockDescription, range)
+      : unknownSettingError(
+          name,
+          blockDescription,
+          getSettingAdvice(name) ?? suggestOrListChoices(name, allowed),
+          range,
+        ),
+  );
+  return false;
+}
+
+/** Creates the error for an unknown setting. `blockDescription` names the enclosing block, such as `a bastion`. */
+export const unknownSettingError = (
+  name: string,
+  blockDescription: string,
+  advice: string,
+  range: SourceRange,
+): Diagnostic =>
+  errorDiagnostic(
+    "unsupported-argument",
+    `Unknown setting ${quoted(name)}`,
+    `This setting is not supported in ${blockDescription}. ${advice}`,
+    {
+      range,
+    },
+  );

@@ -1,0 +1,313 @@
+/**
+ * @module Builds the script that writes a file on a host. The script writes a temporary file next to the target,
+ * verifies it and renames it.
+ */
+
+import { createHash, randomBytes } from "node:crypto";
+import { capabilities } from "./capabilities.ts";
+import inspectOldFile from "./inspect-old-file.sh";
+import {
+  copyAclToBackup,
+  copyAttributes,
+  dropInheritedAcl,
+  preserveFunctions,
+  verifyModeAndOwner,
+} from "./preserve-attributes.ts";
+import privateFileLibrary from "./private-file.sh";
+import type { PutFileRequest } from "./put-file-request.ts";
+import { renameOver } from "./rename-over.ts";
+import renameTemporary from "./rename-temporary.sh";
+import type { Script } from "./script.ts";
+import { lines, raw, script } from "./script.ts";
+import { registerFragment } from "./shared-script-fragments.ts";
+import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
+import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
+import { safetyCheckFunctions } from "./walk/safety-checks.ts";
+import { requireNoSquattedParent } from "./walk/squatting-check.ts";
+
+/** The exit status for a write that the script refused. Standard error contains the reason. */
+export const refusedStatus = 71;
+/** The exit status for uploaded content that does not match the expected hash. */
+export const damagedStatus = 72;
+/** The exit status for a file that the `validate` command rejected. Standard error contains that command's output. */
+export const invalidStatus = 73;
+
+/** The default permission bits of a new file, regardless of the host's umask. */
+export const newFileMode = 0o644;
+
+/** The content that the host must receive, as bytes or as their SHA-256 hash. */
+type ExpectedContent = Buffer | { readonly sha256: string };
+
+const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
+
+/** Defines the shell functions that {@link putCommands} needs. */
+export const putFunctions = lines([walkFunctions, safetyCheckFunctions, sweepFunction, writeFunctions]);
+
+/** Returns a self-contained script that writes a file. It consists of {@link putFunctions} and {@link putCommands}. */
+export const putScript: typeof putCommands = (request, source, run) =>
+  lines([putFunctions, putCommands(request, source, run)]);
+
+/**
+ * Returns the commands that write a file and verify its hash. They must follow {@link putFunctions}.
+ *
+ * @param source a shell command that writes the content to standard output
+ * @param run the identifier of the current run, which is used in temporary file names
+ */
+export function putCommands(
+  request: PutFileRequest & { readonly content: ExpectedContent },
+  source: Script,
+  run: string,
+): Script {
+  const sha256 = hashContent(request.content);
+  return replaceFile(
+    request,
+    script`${writeTemporary(source, temporaryName(request.path, run), request)}
+sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or openssl'
+[ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
+  );
+}
+
+/**
+ * Returns a subshell command that writes a file whose content is produced on the host, such as a download or a private
+ * key.
+ *
+ * @param produce a script that writes the content to the path `$held`. If it fails, the old file is left unchanged.
+ */
+export const produceFile = (request: PutFileRequest, produce: Script): Script =>
+  script`(${putFunctions}${replaceFile(
+    request,
+    script`${writeTemporary(raw(":"), temporaryName(request.path), request)}
+( ${produce}
+) || exit`,
+  )})`;
+
+/**
+ * Returns the commands that create or replace a file and set its owner, mode and attributes.
+ *
+ * @param fill a script that creates and fills the temporary file with {@link writeTemporary}
+ */
+function replaceFile(request: PutFileRequest, fill: Script): Script {
+  const { path, mode, owner, group, follow, parents, validate, backup, inPlace = false } = request;
+  return script`
+old="" old_mode="" old_owner="" like_mode="" like_owner="" temp=
+refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
+c3x_refuse() { c3x_print_error it "$1"; exit ${refusedStatus}; }
+${inPlace ? capabilities : raw("")}
+trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_remove_created' EXIT
+trap 'exit 1' HUP INT TERM PIPE
+${enterParent(path, follow, parents)}
+${requireNoSquattedParent(request.directoryOwner ?? owner)}
+name=./$c3x_name
+${raw(inspectOldFile)}
+${inPlace ? refuseInPlace : raw("")}
+umask 077
+${sweep([path])}
+${fill}
+${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validateCopy(validate)}; }`}
+${checkUntrustedOwner(owner)}
+${setOwnership(owner, group)}
+${inPlace ? raw("") : copyAttributes}
+${dropInheritedAcl(request)}
+${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${octal(mode)} "$held" || exit 1`}
+${inPlace ? raw("") : verifyModeAndOwner(request)}
+${
+  inPlace
+    ? script`if [ -z "$old" ]; then
+${preserveSelinuxLabel}
+fi`
+    : preserveSelinuxLabel
+}
+${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateInDirectory(validate)}; }`}
+dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null || sync
+${backup ? backUpOldFile(inPlace) : raw("")}
+${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
+`;
+}
+
+export const octal = (mode: number): string => mode.toString(8).padStart(4, "0");
+
+export const hashContent = (content: ExpectedContent): string =>
+  Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
+
+const refuseInPlace = raw(
+  `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse 'overwriting it in place is unsafe because other users can write to its directory. Remove unsafe_write'`,
+);
+
+/**
+ * Writes the temporary file and sets `$held` to a path to it that is safe from symlink attacks.
+ *
+ * That path is `/proc/self/fd/3`, a read-only descriptor. No write descriptor stays open, because the validation
+ * command may execute the file. Without `/proc`, the file name is used instead, provided that other users cannot modify
+ * the directory.
+ *
+ * To save a process, the default ACL check is skipped if the file will be world-readable and other users cannot modify
+ * the directory.
+ */
+const writeTemporary = (
+  source: Script,
+  temporary: Script,
+  { mode }: PutFileRequest,
+): Script => script`temp=./${temporary}
+set -C
+exec 4>"$temp" || { temp=; exit 1; }
+set +C
+held=/proc/self/fd/4
+if ! [ -e "$held" ]; then
+  [ -z "$c3x_shared" ] || refuse 'other users can write to its directory, so a safe write requires /proc'
+  held=$temp
+fi
+case $c3x_shared:${mode === undefined ? raw("$like_mode") : octal(mode)} in : | :*[4-7]) ;; *) c3x_make_private "$temp" "$held"; esac
+${source} | cat >&4 || exit 1
+exec 3<"$held" 4>&- || exit 1
+[ "$held" = "$temp" ] || held=/proc/self/fd/3`;
+
+/**
+ * Runs the `validate` command with its output on standard error. A subshell keeps it from changing the script's
+ * variables.
+ */
+const runValidation = (command: string, file: string): Script => {
+  const text = command.replace(/%([%s])/g, (_, placeholder) => (placeholder === "%" ? "%" : file));
+  return script`( eval ${text} ) </dev/null >&2 3<&- || { case $? in 126 | 127) printf '\036cause=not-started\n' >&2 ;; esac; exit ${invalidStatus}; }`;
+};
+
+/**
+ * Validates the temporary file in the target directory, because some programs resolve includes relative to the file.
+ */
+const validateInDirectory = (command: string): Script => script`file=$c3x_reached/\${temp#./}
+${runValidation(command, '"$file"')}`;
+
+/**
+ * Runs the validation command on a private copy of the file, because other users can modify the target directory. It
+ * must run before the file becomes writable by other users.
+ */
+const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
+trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
+cat <"$held" >"$copy/$c3x_name" || exit 1
+${runValidation(command, '"$copy/$c3x_name"')}
+rm -rf -- "$copy"`;
+
+/**
+ * Backs up the old file under an unpredictable name, as a hard link if possible and otherwise as a copy.
+ *
+ * In a shared directory, the backup is copied from an open descriptor into a newly created file. The open file must
+ * still have the owner, mode and link count that were inspected earlier, because the backup receives that owner and
+ * mode. Otherwise, the directory's owner could substitute a link to one of root's files and obtain its content.
+ */
+const backUpOldFile = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
+  kept=$name.$(date -u +%Y-%m-%dT%H%M%SZ)-${randomBytes(8).toString("hex")}~
+  if [ -z "$c3x_shared" ]; then
+    ${inPlace ? raw("") : raw('ln -- "$name" "$kept" 2>/dev/null ||')} {
+      cp -p -- "$name" "$kept" || exit 1
+      ${copyAclToBackup(raw('"$kept"'))}
+    }
+  else
+    c3x_back_up_fd() {
+    # shellcheck disable=SC2046 # Each field of the output is an argument.
+    set -- $(c3x_stat_fd)
+    # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
+    [ "$1 $2 $3 $4 $6" = "$old" ] && c3x_is_fd_safe_to touch "$@" || c3x_refuse 'changed while it was being checked'
+    set -C
+    exec 4>"$kept" || exit 1
+    set +C
+    c3x_make_private "$kept" /proc/self/fd/4
+    cat <&5 >&4 || exit 1
+    [ "$(c3x_exec_stat %u:%g -L /proc/self/fd/4)" = "$old_owner" ] || chown -- "$old_owner" /proc/self/fd/4 || exit 1
+    ${copyAclToBackup(raw("/proc/self/fd/4 closed"))}
+    chmod -- "$old_mode" /proc/self/fd/4 || exit 1
+    exec 4>&-; }
+    c3x_with_open_file c3x_back_up_fd || exit
+  fi
+fi`;
+
+/** Restores the setuid and setgid bits, which the kernel clears when a file is written to or its owner changes. */
+const restoreSetIdBits = raw('case $old_mode in [2467]???) chmod -- "$old_mode" "$name" || exit 1 ;; esac');
+
+/**
+ * Overwrites an existing file in place, or runs `rename` if it does not exist. The owner and mode change only if
+ * requested.
+ */
+function overwriteOrRename({ mode, owner, group }: PutFileRequest, rename: Script): Script {
+  const chown =
+    owner === undefined && group === undefined
+      ? raw("")
+      : script`chown -- ${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} "$name" || exit 1`;
+  const chmod = mode === undefined ? restoreSetIdBits : script`chmod -- ${octal(mode)} "$name" || exit 1`;
+  return script`if [ -n "$old" ]; then
+  ( : >>"$name" ) || exit 1
+  c3x_save_caps "$name"
+  cat <"$held" >"$name" || refuse 'it was only partially overwritten and is now corrupt. The disk may be full or failing. Fix it and apply again'
+  ${chown}
+  ${chmod}
+  c3x_restore_caps "$name" || exit 1
+  dd if=/dev/null of="$name" conv=notrunc,fsync 2>/dev/null || sync
+else
+${rename}
+fi`;
+}
+
+/** A shell condition that succeeds if SELinux is enabled. */
+export const hasSelinux = raw(
+  "{ command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled; } || [ -e /sys/fs/selinux/enforce ]",
+);
+
+/**
+ * Sets the SELinux label of the new file to that of the old file, or to the policy's default if there is no old file.
+ *
+ * File systems without label support are accepted. Any other failure aborts the write, because a wrong label could make
+ * the file unusable. Sources: selinuxenabled(8), chcon(1), matchpathcon(8).
+ */
+const preserveSelinuxLabel = registerFragment(script`if ${hasSelinux}; then
+  messages=
+  if [ -n "$old" ]; then messages=$(chcon --reference="$name" -- "$held" 2>&1)
+  elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
+  fi || case $messages in
+    *'not supported'*) ;;
+    *) refuse "its SELinux label cannot be set: $messages" ;;
+  esac
+fi`);
+
+/**
+ * Resets the group that a new file inherits from an untrusted user's setgid directory. Otherwise, that user could
+ * control which group can read the file.
+ */
+const resetInheritedGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
+  chgrp -- "$(id -g)" "$held" || exit 1`);
+
+/**
+ * Prevents an untrusted user from obtaining the new content by planting the old file in a shared directory.
+ *
+ * The new file normally inherits the owner, group, mode and ACL of the old one. If the request sets no owner, the old
+ * file must belong to the owner of the directory. If the request sets an owner, the attributes are inherited only if
+ * the old file has that owner.
+ */
+const checkUntrustedOwner = (
+  owner: string | undefined,
+): Script => script`if [ -n "$old" ] && [ -n "$c3x_shared" ] && ! c3x_is_trusted "\${old_owner%:*}"; then
+${
+  owner === undefined
+    ? raw(
+        `  [ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it is owned by user \${old_owner%:*}, who may have planted it to read the new content. Set owner, or chown it to root manually"`,
+      )
+    : script`  chown -- ${owner} "$held" || exit 1
+  [ "$(c3x_exec_stat %u -L "$held")" = "\${old_owner%:*}" ] || like_owner="" like_mode=`
+}
+fi`;
+
+/**
+ * Sets the requested owner and group, defaulting to those of the old file. An unneeded chown is skipped, as it may not
+ * be permitted.
+ */
+function setOwnership(owner: string | undefined, group: string | undefined): Script {
+  const keep = script`if [ -n "$like_owner" ]; then
+  [ -z "$c3x_shared" ] && [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
+    [ "$(c3x_exec_stat %u:%g -L "$held")" = "$like_owner" ] || chown -- "$like_owner" "$held" || exit 1
+${group === undefined ? resetInheritedGroup : raw("")}
+fi`;
+  if (owner === undefined && group === undefined) return keep;
+  // Both parts are always passed, because BusyBox chown reads a missing part from the link in /proc instead of the
+  // file.
+  const isPartial = owner === undefined || group === undefined;
+  return script`${keep}
+${isPartial ? script`has=\${like_owner:-$(c3x_exec_stat %u:%g -L "$held")} || exit 1` : raw("")}
+chown -- ${owner ?? script`"\${has%:*}"`}:${group ?? script`"\${has#*:}"`} "$held" || exit 1`;
+}

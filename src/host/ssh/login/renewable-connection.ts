@@ -1,0 +1,120 @@
+/**
+ * @module A host link that can log in again while its current connection stays open, and then switch to the new
+ * connection.
+ */
+import type { ReadTimeBudget } from "../read-time-budget.ts";
+import type { CommandResult, SessionLoginControl } from "../session.ts";
+import { createRequestQueue } from "../shell/request-queue.ts";
+import {
+  type ConnectionLifecycleEvents,
+  createHostLink,
+  type ReconnectingConnection,
+} from "../transport/reconnecting-connection.ts";
+import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
+import type { Login } from "./login.ts";
+
+/** The port and pinned host key that override the login settings after sshd has moved to a new port. */
+type SshdPortChange = Pick<Login, "port" | "hostKey">;
+
+/** The state that all sessions to the same sshd share. */
+export interface SharedSshdState {
+  readonly sessions: Set<SessionLoginControl>;
+  moved?: SshdPortChange;
+}
+
+export const createServerState = (): SharedSshdState => ({ sessions: new Set() });
+
+export interface RenewableConnectionEvents extends ConnectionLifecycleEvents {
+  /** Calls `then` as soon as the session has no pending requests. */
+  whenIdle(then: () => void): void;
+}
+
+export function createRenewableLink(
+  login: Login,
+  transport: Transport,
+  time: ReadTimeBudget,
+  server: SharedSshdState,
+  events: RenewableConnectionEvents,
+): ReconnectingConnection & { readonly access: SessionLoginControl } {
+  let authenticated: AuthenticatedLogin | undefined;
+  const via = (move: () => SshdPortChange | undefined): Transport => ({
+    async connect(_, signal) {
+      const connection = await transport.connect(applyPortChange(login, move()), signal);
+      authenticated = connection.authenticated;
+      return connection;
+    },
+  });
+  let link = createHostLink(
+    login,
+    via(() => server.moved),
+    time,
+    events,
+  );
+  const candidates = new Set<ReconnectingConnection>();
+
+  async function logInAgain(script: string, move: SshdPortChange | undefined): Promise<CommandResult> {
+    const next: ReconnectingConnection = createHostLink(
+      login,
+      via(() => (link === next ? server.moved : move)),
+      time,
+      {
+        ...events,
+        // The test script must prove that the new login works, so it is never retried on the old connection.
+        unstarted: (requests) => (link === next ? events.unstarted(requests) : probe.requeue(requests)),
+      },
+    );
+    const probe = createRequestQueue(next.facts, () => {});
+    candidates.add(next);
+    try {
+      const result = await probe.mutate(script);
+      if (result.status !== 0) return result;
+      if (move !== undefined) server.moved = move;
+      await switchTo(next);
+      return result;
+    } finally {
+      candidates.delete(next);
+      if (link !== next) await next.end();
+    }
+  }
+
+  /**
+   * Switches to the new connection once the session is idle. Switching earlier could interrupt or reorder pending
+   * requests.
+   */
+  const switchTo = (next: ReconnectingConnection): Promise<void> =>
+    new Promise((resolve) =>
+      events.whenIdle(() => {
+        const old = link;
+        link = next;
+        resolve(old.end());
+      }),
+    );
+
+  const access: SessionLoginControl = {
+    current: () => authenticated,
+    logInAgain(script, port) {
+      // known_hosts lists the key under the old port, so the key that was accepted there is pinned for the new port.
+      const hostKey = authenticated?.hostKey;
+      const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
+      return logInAgain(script?.text ?? ":", move);
+    },
+    actsAs: (user) => authenticated?.user === user || (login.become && login.becomeUser === user),
+    all: () => [...server.sessions].filter((one) => one.current() !== undefined),
+  };
+  server.sessions.add(access);
+  return {
+    access,
+    channels: () => link.channels(),
+    facts: () => link.facts(),
+    terminal: () => link.terminal(),
+    enableTerminal: () => link.enableTerminal(),
+    async end() {
+      await Promise.all([link, ...candidates].map((one) => one.end()));
+    },
+  };
+}
+
+const applyPortChange = (login: Login, move: SshdPortChange | undefined): Login =>
+  move === undefined
+    ? login
+    : { ...login, ...move, defaulted: login.defaulted?.filter((name) => name !== "port") ?? [] };

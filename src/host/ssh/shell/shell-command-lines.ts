@@ -1,0 +1,173 @@
+/**
+ * @module Builds the command lines for a host's login shell and for the `/bin/sh` that it starts.
+ * All lines behave the same in dash, bash (including as `sh`) and busybox ash. Each request is a single complete
+ * command even if its script has many lines, so the shell reads the whole request before it runs any part.
+ */
+
+import { quote } from "../../shell/script.ts";
+import { slowReadFunction } from "../../shell/slow-read.ts";
+import type { Login } from "../login/login.ts";
+import { markVariable } from "./command-marker.ts";
+import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";
+import { slowLabel } from "./result-collector.ts";
+import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
+
+/**
+ * The system directories that a login user's PATH often lacks. They are appended so that they shadow no other program.
+ */
+const sbin = "/usr/local/sbin:/usr/sbin:/sbin";
+
+/** How a shell's environment is set before its first request. */
+export type ShellEnvironmentSetup =
+  /**
+   * The environment for built-in scripts: the C locale, a fixed umask, and `/` as the working directory so that no
+   * mount is kept busy.
+   */
+  | "facts"
+  /** The host's normal environment, for user-supplied commands. */
+  | "host";
+
+/**
+ * Returns the command for the SSH exec request, which prints `nonce` and starts a `sh` that reads from standard input.
+ * It has no quotes, backslashes or newlines, so every login shell parses it alike.
+ * sudo runs in the C locale so that its errors can be recognised, but only for the `facts` environment, because it
+ * would pass the locale on to user-supplied commands.
+ * @param dialogue whether privilege escalation follows in a separate step (see `become-dialogue.ts`)
+ */
+export function bootstrapLine(
+  nonce: string,
+  login: Login,
+  environment: ShellEnvironmentSetup,
+  dialogue = false,
+): string {
+  const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
+  return `echo ${nonce}; exec ${dialogue ? "/bin/sh" : `${becomePrefix(login, localePrefix)}/bin/sh`}`;
+}
+
+function becomePrefix({ become, becomeUser, becomeMethod }: Login, localePrefix: string): string {
+  if (!become) return "";
+  return becomeMethod === "doas"
+    ? `${localePrefix}doas -n -u ${becomeUser} `
+    : `${localePrefix}sudo -n -H -u ${becomeUser} `;
+}
+
+/** Checks whether a user name is safe to use in {@link bootstrapLine} without quoting. */
+export function isPlainUser(name: string): boolean {
+  return /^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/.test(name);
+}
+
+/** Returns the first line for a new shell, which sets up the environment and prints the `-s` mark on both streams. */
+export function prologue(token: string, environment: ShellEnvironmentSetup): string {
+  const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
+  const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
+  const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
+  const settings = environment === "facts" ? `${path}; ${facts}` : path;
+  return `${shellOptions}; ${settings}; echo ${token}-s; echo ${token}-s >&2\n`;
+}
+
+/** The source of a script's standard input. */
+export type StdinSource =
+  /** The input is empty. */
+  | "nothing"
+  /** The input is the data that is sent on the channel after the BEGIN mark. */
+  | "channel";
+
+/**
+ * Returns the shell input for one request. It prints the BEGIN mark `-bN`, runs `body`, and prints the END marks
+ * `-eN-STATUS` on stdout and `-eN` on stderr. If the BEGIN mark cannot be written, the controller has disconnected and
+ * the shell exits without running `body`.
+ */
+export function requestLine(
+  token: string,
+  id: number,
+  body: string,
+  after: "" | "; exit" = "",
+  link?: PipelineSlot,
+): string {
+  const run = guardWithPipeline(`${body}; conn3x_r=$?`, link);
+  return `echo ${token}-b${id} || exit; ${run}; echo ${token}-e${id}-$conn3x_r || exit; echo ${token}-e${id} >&2${after}\n`;
+}
+
+/**
+ * Returns the shell input for a built-in script on a terminal, which merges both streams. Unlike {@link requestLine},
+ * it buffers the script's stderr (dropping NUL bytes) and prints it after the first END mark.
+ */
+export function terminalRequestLine(token: string, id: number, script: string, link?: PipelineSlot): string {
+  const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
+  const held = guardWithPipeline(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
+  return `echo ${token}-b${id} || exit; ${held}; echo ${token}-e${id}-$conn3x_r || exit; printf %s "\${conn3x_e%.}"; echo ${token}-e${id}\n`;
+}
+
+/** Limits a command's input to a number of bytes, because end of file cannot be signalled on a raw terminal. */
+export function withInputLength(bytes: number, body: string): string {
+  return `head -c ${bytes} | { ${body}; }`;
+}
+
+/**
+ * Wraps a script in `eval`. The leading space prevents a script that starts with `-` from being parsed as an option.
+ */
+export const toEvalCommand = (script: string): string => `eval ${quote(` ${script}\n`)}`;
+
+/**
+ * Returns a command that runs a built-in script in a subshell, which isolates `exit`, `cd`, variables and syntax
+ * errors.
+ */
+export function inSubshell(script: string, input: StdinSource): string {
+  return `( ${toEvalCommand(script)} )${input === "nothing" ? " </dev/null" : ""}`;
+}
+
+/**
+ * Returns a command that runs a user's script in a separate shell process, so that `$$` refers to that shell. The
+ * script is piped from a builtin and never appears in an argument. The command's input is passed on descriptor 3.
+ * @param mark the operation mark. It is set on a parent shell, so it survives an `exec` in the script.
+ */
+export function inOwnShell(script: string, input: StdinSource, mark?: string): string {
+  const run = `/bin/sh -c ${quote(readAndEval)}`;
+  return pipeScript(script, input, mark === undefined ? run : markedShell(mark, "", `${run}; exit $?`));
+}
+
+/**
+ * Like {@link inOwnShell}, but kills the command's process group after `seconds`, which results in exit status 137.
+ *
+ * A supervisor shell starts a detached watchdog in a separate session. It then runs the script in the foreground,
+ * because background jobs ignore SIGINT. The supervisor traps signals so that it can cancel the watchdog even if the
+ * script runs `kill 0`.
+ */
+export function withTimeLimit(script: string, input: StdinSource, seconds: number, mark?: string): string {
+  const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
+  const run = `trap : HUP INT QUIT TERM; /bin/sh -c ${quote(readAndEval)}; conn3x_r=$?`;
+  const inner = `${findSetsid}; ${watcher}; ${run}; ${endWatcher}; exit $conn3x_r`;
+  const shell =
+    mark === undefined ? `$conn3x_s /bin/sh -c ${quote(inner)}` : markedShell(mark, "$conn3x_s", inner);
+  return `${findSetsid}; ${pipeScript(script, input, shell)}`;
+}
+
+/**
+ * Returns a command that starts a shell tagged with `CONN3X_OPERATION`, so that it can be found in `/proc` later. Child
+ * processes do not inherit the variable.
+ */
+const markedShell = (mark: string, prefix: string, text: string): string =>
+  `${markVariable}=${mark} ${prefix} /bin/sh -c ${quote(`unset ${markVariable}; ${text}`)}`;
+
+function pipeScript(script: string, input: StdinSource, shell: string): string {
+  return `{ printf %s ${quote(script)} | ${shell}; } 3<${input === "nothing" ? "/dev/null" : "&0"}`;
+}
+
+/**
+ * The shell code that reads a user's script, connects the real input, and evaluates the script without leaving a
+ * variable set.
+ */
+const readAndEval = `conn3x_x=$(cat); exec <&3 3<&-; eval "unset conn3x_x
+$conn3x_x
+"`;
+
+/** The shell code that selects `setsid`, or an equivalent in Perl on macOS, which lacks that program. */
+const findSetsid =
+  "conn3x_s=setsid; command -v setsid >/dev/null 2>&1 || conn3x_s='perl -MPOSIX -ePOSIX::setsid();exec(@ARGV)'";
+
+/**
+ * The shell code that cancels the timeout watchdog. It races with the watchdog's `setsid` call, so it tries to kill the
+ * process group, then the process, then the group again.
+ */
+const endWatcher =
+  "for conn3x_p in -$conn3x_w $conn3x_w -$conn3x_w; do kill -9 $conn3x_p 2>/dev/null && [ $conn3x_p = -$conn3x_w ] && break; done";

@@ -1,0 +1,141 @@
+/** @module Manages the connection of a session. It is opened on first use and reopened after it was lost. */
+import { needsDialogue } from "../auth/become-prompt.ts";
+import { type HostError, TerminalRequiredError } from "../host-error.ts";
+import type { Login } from "../login/login.ts";
+import type { ReadTimeBudget } from "../read-time-budget.ts";
+import type { ChannelPool } from "../shell/channel-pool.ts";
+import { createChannelPool } from "../shell/channel-pool.ts";
+import type { FactRequest, FactShell } from "../shell/fact-shell.ts";
+import { openFactShell } from "../shell/fact-shell.ts";
+import type { Transport } from "./transport.ts";
+
+export interface ReconnectingConnection {
+  /**
+   * Returns the channel pool, and connects if necessary.
+   * @throws HostError if the login fails
+   */
+  channels(): Promise<ChannelPool>;
+  /**
+   * Returns the fact shell, and opens it if necessary.
+   * @throws HostError if the login fails or the shell cannot be started
+   */
+  facts(): Promise<FactShell>;
+  /** Returns whether shells on this host are opened with a terminal. */
+  terminal(): boolean;
+  /** Requests a terminal for all shells that are opened from now on. */
+  enableTerminal(): void;
+  /** Closes the connection, rejects pending requests and clears cached failures. The next call reconnects. */
+  end(): Promise<void>;
+}
+
+/** How long a failure is cached. Without the cache, a plan would wait for an unreachable host again for each step. */
+const failureCacheMs = 30_000;
+
+/** A connection that is open or being opened. */
+interface ActiveConnection {
+  readonly channels: Promise<ChannelPool>;
+  facts: Promise<FactShell> | undefined;
+  /** Aborts the connection attempt. */
+  readonly stop: AbortController;
+}
+
+export interface ConnectionLifecycleEvents {
+  /** Called when a channel has been opened. */
+  channel(): void;
+  /**
+   * Called with requests that were sent to the host's persistent shell but never started, and are therefore safe to
+   * retry.
+   */
+  unstarted(requests: readonly FactRequest[]): void;
+  /** Called when the host has sent too much data. No further requests may be sent to it. */
+  flooded(error: HostError): void;
+}
+
+/**
+ * Creates a link that connects on first use.
+ * @param time the read budget for the link's fact shells
+ */
+export function createHostLink(
+  login: Login,
+  transport: Transport,
+  time: ReadTimeBudget,
+  events: ConnectionLifecycleEvents,
+): ReconnectingConnection {
+  let line: ActiveConnection | undefined;
+  // doas reads passwords from a terminal only.
+  let terminal = needsDialogue(login, false) && login.becomeMethod === "doas";
+
+  const connect = (): ActiveConnection => {
+    const stop = new AbortController();
+    const openConnection = () => transport.connect(login, stop.signal);
+    const forget = (): void => {
+      if (line === created) line = undefined;
+    };
+    const channels = openConnection().then((connection) => {
+      connection.ended.then((error) => {
+        forget();
+        if (error?.code === "too_much") events.flooded(error);
+      });
+      return createChannelPool(login, connection, openConnection, events.channel);
+    });
+    channels.catch(() => setTimeout(forget, failureCacheMs).unref());
+    const created: ActiveConnection = { channels, facts: undefined, stop };
+    return created;
+  };
+
+  const openFacts = async (active: ActiveConnection): Promise<FactShell> => {
+    const { openPermanent } = await active.channels;
+    try {
+      return await openFactShell(openPermanent, login, terminal, time, {
+        flooded: events.flooded,
+        ended(unstarted, terminalWanted) {
+          active.facts = undefined;
+          terminal ||= terminalWanted === true;
+          if (unstarted.length > 0) events.unstarted(unstarted);
+        },
+      });
+    } catch (error) {
+      if (!(error instanceof TerminalRequiredError) || terminal) throw error;
+      terminal = true;
+      return openFacts(active);
+    }
+  };
+
+  return {
+    channels() {
+      line ??= connect();
+      return line.channels;
+    },
+    facts() {
+      line ??= connect();
+      const active = line;
+      if (active.facts) return active.facts;
+      const facts = openFacts(active);
+      facts.catch(() =>
+        setTimeout(() => {
+          if (active.facts === facts) active.facts = undefined;
+        }, failureCacheMs).unref(),
+      );
+      active.facts = facts;
+      return facts;
+    },
+    terminal: () => terminal,
+    enableTerminal() {
+      terminal = true;
+    },
+    async end() {
+      const old = line;
+      line = undefined;
+      if (!old) return;
+      old.stop.abort();
+      old.facts?.then((shell) => shell.close(), ignore);
+      const connections = await old.channels.then(
+        (channels) => channels.connections(),
+        () => [],
+      );
+      await Promise.all(connections.map((connection) => connection.end()));
+    },
+  };
+}
+
+const ignore = (): void => {};

@@ -1,0 +1,290 @@
+/**
+ * @module Evaluates function calls. This module counts, expands and converts the arguments and handles nulls, unknown
+ * values and marks, so a function receives only the values that its parameters allow.
+ */
+
+import type { SourceRange } from "../../diagnostics/source.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { convert, isConversionError } from "../../values/convert.ts";
+import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
+import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import { formatPath, isWithinPath } from "../../values/path.ts";
+import { markedStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
+import type { Type } from "../../values/type.ts";
+import { isNull, isUnknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
+import type { Expression, FunctionCall } from "../hcl/syntax-tree.ts";
+import { describeRangeError, dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
+import {
+  type EagerFunction,
+  type FunctionError,
+  type FunctionParameter,
+  functionError,
+  isFunctionError,
+  type LazyFunction,
+} from "./function-definition.ts";
+
+/** An evaluated argument and its source range. */
+interface EvaluatedArgument {
+  readonly value: Value;
+  readonly range: SourceRange;
+}
+
+/**
+ * Evaluates a function call. Reports an error and returns an unknown value if the function does not exist, an argument
+ * is invalid or the call fails.
+ */
+export function evaluateCall(call: FunctionCall, evaluator: Evaluator): Value {
+  const definition = evaluator.scope.functions.get(call.name.replace(/^core::/, ""));
+  if (definition === undefined) {
+    call.args.forEach(evaluator.evaluate);
+    return reportUnknownFunction(call, evaluator);
+  }
+  if ("callLazily" in definition) return callLazily(definition, call, evaluator);
+  const expanded = evaluateArguments(call, evaluator);
+  if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);
+  if (!checkArgumentCount(definition, expanded.args.length, call, evaluator)) return dynamicUnknown;
+  const convertedArgs = convertArguments(definition, expanded.args, call.name, evaluator);
+  return convertedArgs === undefined
+    ? dynamicUnknown
+    : callAndPropagateMarks(definition, convertedArgs, expanded.args, call, evaluator);
+}
+
+function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value {
+  const { functions } = evaluator.scope;
+  const detail =
+    call.name.includes("::") && !call.name.startsWith("provider::conn3x::")
+      ? `There is no function named "${call.name}". Functions of other providers cannot be called here.`
+      : `There is no function named "${call.name}".${didYouMean(call.name, functions.keys())}`;
+  return reportFailure(evaluator, call.nameRange, "unknown-function", "Call to unknown function", detail);
+}
+
+function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Evaluator): Value {
+  const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
+  const args = fixedArgs.map((expression) => () => evaluator.tryEvaluate(expression));
+  if (call.expandFinal) {
+    const expanded = expandFinal(call.args.at(-1)!, evaluator);
+    if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);
+    args.push(
+      ...expanded.args.map(({ value }) => () => ({ value, diagnostics: [] })),
+    );
+  }
+  const result = definition.callLazily(args);
+  return isFunctionError(result) ? reportFunctionError(result, [], call.name, call, evaluator) : result;
+}
+
+type ExpandedArguments = { readonly args: readonly EvaluatedArgument[] } | { readonly unknown: Value };
+
+/**
+ * Evaluates the arguments of a call, and expands the last one if `...` follows it. Returns `unknown` if that argument
+ * cannot be expanded.
+ */
+function evaluateArguments(call: FunctionCall, evaluator: Evaluator): ExpandedArguments {
+  const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
+  const args = fixedArgs.map(
+    (expression): EvaluatedArgument => ({ value: evaluator.evaluate(expression), range: expression }),
+  );
+  if (!call.expandFinal) return { args };
+  const expanded = expandFinal(call.args.at(-1)!, evaluator);
+  return "unknown" in expanded ? expanded : { args: [...args, ...expanded.args] };
+}
+
+/** Expands `expression...` into one argument per element. Each element inherits the marks of the collection. */
+function expandFinal(expression: Expression, evaluator: Evaluator): ExpandedArguments {
+  const value = evaluator.evaluate(expression);
+  const { type, data } = value;
+  const invalid = (problem: string): ExpandedArguments => {
+    const detail = `The expanding argument (indicated by ...) must ${problem}.`;
+    return {
+      unknown: reportFailure(
+        evaluator,
+        expression,
+        "invalid-expanding-argument",
+        "Invalid expanding argument value",
+        detail,
+      ),
+    };
+  };
+  if (data === null) return invalid("not be null");
+  if (type.kind === "dynamic") return { unknown: value };
+  if (type.kind !== "tuple" && type.kind !== "list" && type.kind !== "set") {
+    return invalid("be of a tuple, list, or set type");
+  }
+  if (!isElements(data)) return { unknown: value };
+  return {
+    args: data.map((element) => ({ value: withMarks(element, value.marks ?? []), range: expression })),
+  };
+}
+
+function checkArgumentCount(
+  definition: EagerFunction,
+  count: number,
+  call: FunctionCall,
+  evaluator: Evaluator,
+): boolean {
+  const { params, variadic } = definition;
+  if (count < params.length) {
+    const expected = variadic === undefined ? `${params.length}` : `at least ${params.length}`;
+    const detail = `Function "${call.name}" expects ${expected} argument(s). Missing value for "${params[count]!.name}".`;
+    reportFailure(evaluator, call, "too-few-function-arguments", "Not enough function arguments", detail);
+    return false;
+  }
+  if (count > params.length && variadic === undefined) {
+    const detail = `Function "${call.name}" expects only ${params.length} argument(s).`;
+    reportFailure(
+      evaluator,
+      call.args[params.length] ?? call,
+      "too-many-function-arguments",
+      "Too many function arguments",
+      detail,
+    );
+    return false;
+  }
+  return true;
+}
+
+function getParameter(definition: EagerFunction, index: number): FunctionParameter {
+  return definition.params[index] ?? definition.variadic!;
+}
+
+/**
+ * Converts each argument to the type of its parameter. Reports an error and returns undefined if any argument is
+ * invalid.
+ */
+function convertArguments(
+  definition: EagerFunction,
+  args: readonly EvaluatedArgument[],
+  name: string,
+  evaluator: Evaluator,
+): readonly Value[] | undefined {
+  let allValid = true;
+  const converted = args.map(({ value, range }, i) => {
+    const parameter = getParameter(definition, i);
+    const conversion = convert(value, parameter.type);
+    const error = isConversionError(conversion)
+      ? withPath(conversion.error, formatPath(conversion.path))
+      : isNull(conversion.value) && !parameter.allowNull
+        ? "argument must not be null"
+        : undefined;
+    if (error === undefined && !isConversionError(conversion)) return conversion.value;
+    reportFailure(
+      evaluator,
+      range,
+      "invalid-function-argument",
+      "Invalid function argument",
+      `Invalid value for "${parameter.name}" parameter: ${error}.`,
+    );
+    allValid = false;
+    return value;
+  });
+  return allValid && name !== "" ? converted : undefined;
+}
+
+function withPath(error: string, path: string): string {
+  return path === "" ? error : `element ${path}: ${error}`;
+}
+
+function callAndPropagateMarks(
+  definition: EagerFunction,
+  values: readonly Value[],
+  args: readonly EvaluatedArgument[],
+  call: FunctionCall,
+  evaluator: Evaluator,
+): Value {
+  const marks = new Set<ValueMark>();
+  let mayQuoteMarked = evaluator.secret;
+  const plain = values.map((value, i) => {
+    const { allowMarked, neverQuoted = [] } = getParameter(definition, i);
+    if (allowMarked === true) return value;
+    if (allowMarked === "inside") {
+      for (const mark of value.marks ?? []) marks.add(mark);
+      mayQuoteMarked ||= (value.marks?.size ?? 0) > 0;
+      return unmark(value);
+    }
+    const { value: unmarked, paths } = unmarkDeep(value);
+    for (const found of paths) for (const mark of found.marks) marks.add(mark);
+    mayQuoteMarked ||= paths.some(({ path }) => !neverQuoted.some((part) => isWithinPath(path, part)));
+    return unmarked;
+  });
+  const result = callIfKnown(definition, plain);
+  if (isFunctionError(result)) {
+    return reportFunctionError(
+      mayQuoteMarked ? redactError(result) : result,
+      args,
+      call.name,
+      call,
+      evaluator,
+    );
+  }
+  const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
+  const { data } = marked;
+  // Register any secret that a function such as `format` or `join` embeds in its result, so that it is redacted.
+  // Functions such as `lookup` are skipped: they only select an element, and scanning a map of all hosts on every call
+  // would be slow.
+  if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked)
+    registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
+  return marked;
+}
+
+/** Replaces the message of a function error with a generic one, because the original may quote a sensitive argument. */
+function redactError({ argument }: FunctionError): FunctionError {
+  return functionError("the reason is not shown, because an argument is sensitive or ephemeral", argument);
+}
+
+/**
+ * Calls a function after sensitive and ephemeral marks have been processed. If an argument is unknown and the function
+ * does not accept unknown values, the call is skipped and the result is unknown.
+ */
+function callIfKnown(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
+  const type =
+    typeof definition.returnType === "function" ? definition.returnType(args) : definition.returnType;
+  if (isFunctionError(type)) return type;
+  const hasUnknownArgument = args.some((value, i) => {
+    const { allowUnknown } = getParameter(definition, i);
+    if (allowUnknown === true) return false;
+    return allowUnknown === "inside" ? isUnknown(value) : !isWhollyKnown(value);
+  });
+  if (!hasUnknownArgument) return callWithSizeLimit(definition, args);
+  return unknownValue(type, isPrimitive(type) ? { notNull: true } : undefined);
+}
+
+function callWithSizeLimit(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
+  try {
+    return definition.call(args);
+  } catch (error) {
+    if (error instanceof RangeError) return functionError(describeRangeError(error));
+    throw error;
+  }
+}
+
+function isPrimitive(type: Type): boolean {
+  return type.kind === "string" || type.kind === "number" || type.kind === "bool";
+}
+
+function reportFunctionError(
+  { error, argument }: FunctionError,
+  args: readonly EvaluatedArgument[],
+  name: string,
+  call: FunctionCall,
+  evaluator: Evaluator,
+): Value {
+  const definition = evaluator.scope.functions.get(name.replace(/^core::/, ""));
+  const invalidArgument = argument === undefined ? undefined : args[argument];
+  if (invalidArgument === undefined || definition === undefined || "callLazily" in definition) {
+    return reportFailure(
+      evaluator,
+      call,
+      "function-call-failed",
+      "Error in function call",
+      `Call to function "${name}" failed: ${error}.`,
+    );
+  }
+  const parameter = getParameter(definition, argument!);
+  const detail = `Invalid value for "${parameter.name}" parameter: ${error}.`;
+  return reportFailure(
+    evaluator,
+    invalidArgument.range,
+    "invalid-function-argument",
+    "Invalid function argument",
+    detail,
+  );
+}

@@ -1,0 +1,143 @@
+/**
+ * @module Prevents a checkout from accessing files outside its directory on the controller. `write.ts` applies these
+ * rules to every write, and `read-regular.ts` applies them to reads. Nothing is restricted until {@link confineFiles}
+ * is called.
+ *
+ * Checking a path and using it are separate system calls. This race is acceptable because the attacker only supplies
+ * files and has no process on the controller.
+ */
+import { basename, dirname } from "node:path";
+import { findWorkingTree, isProtected } from "./checkout-directories.ts";
+import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve-path.ts";
+
+export type FileAccessMode = "read" | "write";
+
+export interface FileConfinementOptions {
+  /** Whether reads are also restricted to the checkout, which the `-untrusted` flag enables. */
+  readonly isUntrusted: boolean;
+  /** Whether writes may reach the whole checkout instead of only the configuration directory. */
+  readonly writesInCheckout: boolean;
+}
+
+interface FileAccessBoundary {
+  /**
+   * The Git working tree that contains the configuration directory, or the configuration directory if there is none.
+   */
+  readonly checkout: string;
+  /** The directory to which each type of access is restricted, or undefined if it is unrestricted. */
+  readonly roots: Readonly<Record<FileAccessMode, string | undefined>>;
+  readonly grants: Map<string, PathAccessGrant>;
+}
+
+/**
+ * An exception that allows access to a path outside the repository. Only paths chosen by the operator or by Conn3x
+ * receive one.
+ */
+interface PathAccessGrant {
+  readonly path: ResolvedPath;
+  readonly access: FileAccessMode;
+  readonly extent: "file" | "directory";
+}
+
+let boundary: FileAccessBoundary | undefined;
+
+/** Confines file access for the rest of this process. The working directory must be the configuration directory. */
+export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementOptions): void {
+  const directory = process.cwd();
+  const checkout = findWorkingTree(directory) ?? directory;
+  const roots = { read: isUntrusted ? checkout : undefined, write: writesInCheckout ? checkout : directory };
+  boundary = { checkout, roots, grants: new Map() };
+}
+
+/** Returns whether `-untrusted` is in effect. */
+export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
+
+/**
+ * Permits access to a path outside the boundary. The path must not come from the checkout. Write access includes read
+ * access.
+ *
+ * @param extent `file` also covers the file's backup, lock, journal and temporary files, and `directory` covers the
+ *   contents
+ * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a checkout
+ */
+export function grantAccess(path: string, access: FileAccessMode, extent: PathAccessGrant["extent"]): void {
+  if (boundary === undefined || (boundary.roots[access] === undefined && access === "read")) return;
+  const resolved = resolvePath(path);
+  if (access === "read" && isWithin(resolved, resolved.target, boundary.checkout)) return;
+  if (followsCheckoutLink(resolved, boundary))
+    throw systemError("ERR_CHECKOUT_LINK", "the path follows a symbolic link in the checkout");
+  boundary.grants.set(`${access} ${extent} ${resolved.entry}`, { path: resolved, access, extent });
+}
+
+/**
+ * Checks that a path is inside the boundary or was granted.
+ *
+ * @param subject `entry` for operations that do not follow a link in the last component
+ * @throws an error for which {@link isBoundaryError} is true, or the file system's error
+ */
+export function checkAccess(
+  path: string,
+  access: FileAccessMode,
+  subject: "entry" | "target" = "target",
+): void {
+  const root = boundary?.roots[access];
+  if (boundary === undefined || root === undefined) return;
+  const resolved = resolvePath(path);
+  if (isWithin(resolved, resolved[subject], root)) return;
+  const isGranted = [...boundary.grants.values()].some((grant) => covers(grant, resolved, access));
+  if (!isGranted || followsCheckoutLink(resolved, boundary))
+    throw boundaryError(resolved[subject], access, root);
+}
+
+/**
+ * Checks that a path from the configuration stays within the permitted directory. Unlike {@link checkAccess}, it
+ * ignores the exceptions made with {@link grantAccess}.
+ */
+export function checkConfiguredPath(path: string, access: FileAccessMode): void {
+  const root = boundary?.roots[access];
+  if (root === undefined) return;
+  const resolved = resolvePath(path);
+  if (!isWithin(resolved, resolved.target, root)) throw boundaryError(resolved.target, access, root);
+}
+
+/** Checks whether an error was thrown because a path violates the file access boundary. */
+export const isBoundaryError = (error: unknown): boolean =>
+  String((error as NodeJS.ErrnoException).code).startsWith("ERR_CHECKOUT_");
+
+/**
+ * Checks whether a path is allowed below `root`. Links in `/proc` are rejected, because they may not lead where they
+ * appear to (proc(5), `/proc/pid/root`).
+ */
+const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean =>
+  isInside(path, root) && !isProtected(path, root) && !links.some((link) => isInside(link, "/proc"));
+
+const followsCheckoutLink = ({ links }: ResolvedPath, { checkout }: FileAccessBoundary): boolean =>
+  links.some((link) => isInside(link, checkout) || findWorkingTree(dirname(link)) !== undefined);
+
+function covers(
+  { path, access, extent }: PathAccessGrant,
+  { entry, target }: ResolvedPath,
+  requested: FileAccessMode,
+): boolean {
+  if (requested === "write" && access === "read") return false;
+  if (extent === "file") return isCompanion(entry, path.entry) || isCompanion(entry, path.target);
+  // Write access to a directory also covers its ancestors, because missing ones have to be created.
+  return isInside(target, path.target) || (requested === "write" && isInside(path.target, target));
+}
+
+/** Checks whether `path` is `file` itself or one of its sidecar files, such as `FILE.backup` or `.FILE.journal`. */
+function isCompanion(path: string, file: string): boolean {
+  const stem = (one: string): string => `${basename(one).replace(/^\.+/, "")}.`;
+  return dirname(path) === dirname(file) && stem(path).startsWith(stem(file));
+}
+
+function boundaryError(path: string, access: FileAccessMode, root: string): Error {
+  if (isInside(path, root) && isProtected(path, root))
+    return systemError(
+      "ERR_CHECKOUT_PROTECTED",
+      `the path is in .git or ~/.ssh, which a configuration is not allowed to ${access}`,
+    );
+  return access === "read"
+    ? systemError("ERR_CHECKOUT_READ", "the path leads outside the checkout, which -untrusted does not allow")
+    : systemError("ERR_CHECKOUT_WRITE", "the path leads outside the configuration directory");
+}

@@ -1,0 +1,52 @@
+/** @module Tracks each SSH key of an `authorized_key` step individually, under the identifier `FILE FINGERPRINT`. */
+
+import type { MemberHooks } from "../../framework/index.ts";
+import { formatKeyLine, getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
+import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
+import { getKeyFileId, type KeyFiles } from "./facts.ts";
+import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
+
+const formatMemberName = (settings: AuthorizedKey, key: KeyLine): string =>
+  `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
+
+/** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
+export const listDeclaredMembers = (settings: AuthorizedKey): readonly string[] =>
+  settings.state === "absent"
+    ? []
+    : parseDeclaredKeys(settings).map((key) => formatMemberName(settings, key));
+
+export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
+  declared: ({ settings }) => listDeclaredMembers(settings),
+  existing({ facts, settings }) {
+    // A key in a secondary file such as `authorized_keys2` only counts as already authorized if its options are
+    // identical. Different options would grant different access.
+    const keysInOtherFiles = parseKeyEntries(listPerUserFiles(facts).flatMap(getFileLines)).filter((entry) =>
+      parseDeclaredKeys(settings).some(
+        (declared) => declared.key === entry.key && formatKeyOptions(declared) === formatKeyOptions(entry),
+      ),
+    );
+    return [...parseKeyEntries(facts.lines), ...keysInOtherFiles].map((key) =>
+      formatMemberName(settings, key),
+    );
+  },
+  filter({ prior, keeps }) {
+    const remainingKeys = parseDeclaredKeys(prior).filter((key) => keeps(formatMemberName(prior, key)));
+    return { key: remainingKeys.map(formatKeyLine).join("\n") };
+  },
+  withDeclared: ({ facts, isDeclared, prior }) => ({ ...facts, isDeclared, stored: prior }),
+};
+
+/**
+ * Filters the prior state so that SSH keys are not revoked from the file at `path` while another step still declares
+ * them for that file.
+ */
+export function withoutKeysDeclaredIn(
+  path: string | undefined,
+  { isDeclared }: KeyFiles,
+  prior: AuthorizedKey,
+): AuthorizedKey {
+  if (path === undefined || isDeclared === undefined || prior.path !== null) return prior;
+  const revoked = parseDeclaredKeys(prior).filter((key) => !isDeclared(`${path} ${getKeyFingerprint(key)}`));
+  return { ...prior, key: revoked.map(formatKeyLine).join("\n") };
+}

@@ -1,0 +1,30 @@
+/**
+ * @module Passes environment variables to a new container. `--env-file` allows only one line per variable, so a
+ * multi-line value is passed as an argument instead. A multi-line secret is passed through the environment of the
+ * engine's process.
+ */
+
+import { knownEntries, lines, type Script, script } from "../../framework/index.ts";
+import { containsNewline } from "./schema.ts";
+import type { ContainerSpec } from "./settings-label.ts";
+
+/**
+ * Returns a subshell that runs the engine's `create` command with the step's variables.
+ *
+ * @param create builds the command from the options that pass the variables
+ */
+export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
+  const [plain, secrets] = [knownEntries(spec.environment), knownEntries(spec.secret_environment)];
+  const exported = secrets.filter(([, value]) => containsNewline(value));
+  const file = [
+    ...[...plain, ...secrets].filter(([, value]) => !containsNewline(value)).map((entry) => entry.join("=")),
+    ...exported.map(([name]) => name),
+  ];
+  const options = plain
+    .filter(([, value]) => containsNewline(value))
+    .map((entry) => `--env=${entry.join("=")}`);
+  return script`(
+${lines(exported.map((entry) => script`export ${entry.join("=")}`))}
+printf '%s\n' ${file} | ${create([...options, "--env-file=/dev/stdin"])}
+)`;
+}

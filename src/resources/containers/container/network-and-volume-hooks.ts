@@ -1,0 +1,244 @@
+/**
+ * @module Implements the lifecycle that container networks and volumes share. Podman and Docker cannot update either in
+ * place, so any change deletes and recreates it. This is refused if the network or volume is in use or contains data.
+ */
+
+import {
+  type CommandResponse,
+  type Desired,
+  type FactQuery,
+  findUnmetSettings,
+  type IsSetAccessor,
+  knownEntries,
+  lines,
+  type Operation,
+  observedValues,
+  type PartialValues,
+  type Planned,
+  type Probe,
+  type Problems,
+  persistentErrorAt,
+  type ReadPurpose,
+  type Script,
+  type SettingDeclarations,
+  script,
+  stringMap,
+} from "../../framework/index.ts";
+import { checkBindSources, listVolumeHostPaths } from "./bind-mount-sources.ts";
+import {
+  checkMapKeys,
+  defineInspectQuery,
+  engineObjectId,
+  engineObjectImport,
+  engineOperation,
+  type engineSettings,
+  formatAssignments,
+  hasSameEntries,
+  type InspectQueryKey,
+  parseListOutput,
+  reportEngineFailure,
+  toEngineSubject,
+} from "./engine.ts";
+
+/** Declares a map setting that ignores additional entries on the host, because engines and Compose add their own. */
+const partialMapSetting = (description: string) =>
+  stringMap({
+    optional: true,
+    observed: true,
+    inheritsHostValue: true,
+    description: `${description} Additional entries on the host are ignored.`,
+    equivalent: hasSameEntries,
+    check: checkMapKeys,
+  });
+
+/**
+ * Declares the `options` and `labels` settings of a network or volume.
+ *
+ * @param example a sample value for the description of `options`
+ */
+export const driverSettings = (example: string) => ({
+  options: partialMapSetting(`Driver-specific options, such as \`${example}\`.`),
+  labels: partialMapSetting("The labels to set on the object."),
+});
+
+type NetworkOrVolumeSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
+
+/** The settings of a network or volume as read from the host. `S` is the resource's schema. */
+export type InspectedValues<S> = PartialValues<S> &
+  Pick<PartialValues<NetworkOrVolumeSettings>, "options" | "labels">;
+
+export interface NetworkOrVolumeFacts<S> {
+  readonly engine: string;
+  /** The settings as read from the host, or undefined if the network or volume does not exist. */
+  readonly settings: InspectedValues<S> | undefined;
+  /**
+   * The reasons why the network or volume cannot be deleted, such as a container that uses it. They are queried only if
+   * a change requires deletion.
+   */
+  readonly removalBlockers?: readonly string[];
+}
+
+/**
+ * The behaviour that differs between the network and volume resources. `I` is the parsed `inspect` output for one
+ * network or volume.
+ */
+interface NetworkOrVolumeKind<S, I> {
+  readonly noun: "network" | "volume";
+  readonly settings: S;
+  readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
+  /** Returns the arguments of the engine's `create` command, except for options and labels. */
+  readonly flags: (
+    request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
+  ) => readonly string[];
+  /**
+   * Returns a script that prints one line for each reason why deletion is unsafe, such as a volume that contains data.
+   * It does not need to check for attached containers, which the shared code does.
+   */
+  readonly listRemovalBlockers?: (engine: string, name: string) => Script;
+}
+
+/** Returns the lifecycle hooks that the network and volume resources share. */
+export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: NetworkOrVolumeKind<S, I>) {
+  type Facts = NetworkOrVolumeFacts<S>;
+  type AnyPhase = (Planned<S> | Desired<S>) & Planned<NetworkOrVolumeSettings>;
+  const { noun, settings: declarations, listRemovalBlockers } = kind;
+  const findUnmet = (settings: AnyPhase, facts: Facts) =>
+    findUnmetSettings<S>(declarations, settings, selectComparedValues(settings, facts));
+  const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
+    settings ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${name} >/dev/null`)] : [];
+
+  function queryRemovalBlockers({
+    settings,
+    facts,
+    purpose,
+  }: {
+    settings: AnyPhase;
+    facts: Facts;
+    purpose: ReadPurpose;
+  }): Probe | undefined {
+    if (purpose === "refresh" || findUnmet(settings, facts).length === 0) return undefined;
+    const { engine } = facts;
+    const { name }: Planned<NetworkOrVolumeSettings> = settings;
+    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
+    return {
+      type: "script",
+      script: lines([users, ...(listRemovalBlockers ? [listRemovalBlockers(engine, name)] : [])]),
+    };
+  }
+
+  function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
+    const [setting] = findUnmet(planned, facts);
+    if (setting === undefined || !facts.removalBlockers?.length) return [];
+    const detail = `Changing ${setting} requires recreating the ${noun}, but ${facts.removalBlockers.join(", and ")}. Add a step that creates a ${noun} with a different name, and migrate to the new ${noun}.`;
+    return [
+      persistentErrorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
+    ];
+  }
+
+  function recreate(
+    request: { desired: Desired<S> & Desired<NetworkOrVolumeSettings>; facts: Facts } & IsSetAccessor<S>,
+  ): readonly Operation[] {
+    const { facts } = request;
+    if (facts.settings && findUnmet(request.desired, facts).length === 0) return [];
+    const desired: Desired<NetworkOrVolumeSettings> = request.desired;
+    return [
+      ...checkBindSources(desired, listVolumeHostPaths(desired.options)),
+      ...remove(desired.name, facts),
+      create(noun, facts.engine, desired, kind.flags(request)),
+    ];
+  }
+
+  return {
+    settings: declarations,
+    occupies: { id: engineObjectId },
+    read: {
+      query: buildQuery(kind),
+      followUp: {
+        buildProbe: queryRemovalBlockers,
+        parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
+          ...facts,
+          removalBlockers: parseListOutput(response),
+        }),
+      },
+      exists: ({ facts }: { facts: Facts }) => facts.settings !== undefined,
+      values: ({ settings, facts }: { settings: AnyPhase; facts: Facts }) =>
+        observedValues<S>(declarations, settings, {
+          engine: facts.engine,
+          ...selectComparedValues(settings, facts),
+        }),
+      onFailure: reportEngineFailure(noun),
+    },
+    preconditions: checkRemovable,
+    plan: {
+      sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
+        findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length
+          ? { text: [`removes and recreates the ${noun}`] }
+          : undefined,
+    },
+    apply: recreate,
+    delete: ({ prior, facts }: { prior: { readonly name: string }; facts: Facts }) =>
+      remove(prior.name, facts),
+    import: engineObjectImport,
+  };
+}
+
+/** Returns the settings read from the host, without any options and labels that are not in the configuration. */
+function selectComparedValues<S>(
+  settings: Planned<NetworkOrVolumeSettings>,
+  { settings: found }: NetworkOrVolumeFacts<S>,
+): PartialValues<S> {
+  const named = (map: "options" | "labels") => {
+    const keys = new Map(knownEntries(settings[map]));
+    return Object.fromEntries(knownEntries(found?.[map]).filter(([key]) => keys.has(key)));
+  };
+  return found ? { ...found, options: named("options"), labels: named("labels") } : {};
+}
+
+function buildQuery<S, I>(
+  kind: NetworkOrVolumeKind<S, I>,
+): FactQuery<NetworkOrVolumeFacts<S>, InspectQueryKey, Planned<typeof engineSettings>> {
+  const { buildScript, parse } = defineInspectQuery(
+    (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
+  );
+  return {
+    subject: toEngineSubject,
+    // Mount options may contain a password.
+    hidesResponse: true,
+    buildScript,
+    parse: (stdout, subjects) =>
+      parse(stdout, subjects).map(({ engine, byName }, i) => {
+        const inspected = byName.get(subjects[i]!.name) as I | undefined;
+        return { state: "present", facts: { engine, settings: inspected && kind.parse(inspected) } };
+      }),
+  };
+}
+
+function create(
+  noun: string,
+  engine: string,
+  { name, options, labels }: Desired<NetworkOrVolumeSettings>,
+  flags: readonly string[],
+): Operation {
+  const command = script`${engine} ${noun} create`;
+  return engineOperation(
+    `create the ${noun}`,
+    script`set --
+${appendOptions(command, "--opt", formatAssignments(options))}
+${appendOptions(command, "--label", formatAssignments(labels))}
+${command} "$@" ${flags} ${name}`,
+  );
+}
+
+/**
+ * Returns a script that appends `OPTION=VALUE` to `"$@"` for each value. Commas need special handling, because some
+ * Podman versions parse the value as CSV. These versions show the option's type as `strings` in their help
+ * (spf13/pflag, `StringSlice`).
+ */
+function appendOptions(command: Script, option: string, values: readonly string[]): Script {
+  const append = (all: readonly string[]) => script`set -- "$@" ${all.map((value) => `${option}=${value}`)}`;
+  if (!values.some((value) => /[,"\r\n]/.test(value))) return append(values);
+  return script`case $(${command} --help) in
+  *${`${option} strings`}*) ${append(values.map((value) => `"${value.replaceAll('"', '""')}"`))} ;;
+  *) ${append(values)} ;;
+esac`;
+}

@@ -1,0 +1,57 @@
+/**
+ * @module Determines which paths must be inspected individually: paths that other users can modify, and links that are
+ * followed.
+ *
+ * One `stat` call covers the ancestors of all paths. If every ancestor of a path belongs to root or the effective user
+ * and is not writable by others, no other user can replace the object, so it can be accessed by name. All other paths
+ * use the safe walk in `safe-walk.sh`.
+ */
+
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { registerFragment } from "../../../host/shell/shared-script-fragments.ts";
+import { squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
+import inspectPathLibrary from "./inspect-path.sh";
+import type { PathQueryKey } from "./path-query-key.ts";
+import surveyLibrary from "./path-survey.sh";
+
+/**
+ * Encodes a path and its follow-symlinks flag as one shell argument, such as `y/etc/motd` or `n/etc/motd`. One command
+ * can then handle paths with either flag.
+ */
+export const encodeSubject = ([path, follow]: PathQueryKey): string =>
+  `${follow ? "y" : "n"}${removeExtraSlashes(path)}`;
+
+/**
+ * Returns a script that checks who can modify the parent directories of the paths. It also defines the shell function
+ * `c3x_needs_walk`, which tests whether a path must be resolved one component at a time to prevent symlink attacks.
+ */
+export const buildSurveyScript = (paths: readonly string[]): Script =>
+  lines([raw(surveyLibrary), ...chunkPaths(listAncestors(paths)).map((some) => script`c3x_survey ${some}`)]);
+
+/** Returns the ancestor directories of all paths, with each parent before its children. */
+function listAncestors(paths: readonly string[]): readonly string[] {
+  const all = new Set(["/"]);
+  for (const path of paths) {
+    const parts = removeExtraSlashes(path).split("/").slice(1, -1);
+    for (const i of parts.keys()) all.add(`/${parts.slice(0, i + 1).join("/")}`);
+  }
+  return [...all];
+}
+
+/**
+ * Defines the shell function `c3x_inspect_path PATH`, which is documented in `inspect-path.sh`. Include it after
+ * `walkFunctions` and `safetyCheckFunctions`.
+ */
+export const inspectPathFunction: Script = registerFragment(
+  lines([squattingCheckFunctions, raw(inspectPathLibrary)]),
+);
+
+/** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
+export const maxPathsPerProcess = 100;
+
+/** Splits paths into lists of at most {@link maxPathsPerProcess}, and keeps their order. */
+export const chunkPaths = <T>(paths: readonly T[]): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(paths.length / maxPathsPerProcess) }, (_, i) =>
+    paths.slice(i * maxPathsPerProcess, (i + 1) * maxPathsPerProcess),
+  );

@@ -1,0 +1,53 @@
+/** @module Determines the position of new lines from the `insert_before` and `insert_after` settings. */
+import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { at } from "../../../values/path.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
+import { compileRegexp } from "../regexp.ts";
+import type { TextLine } from "./lines.ts";
+
+/** The settings that position new lines. An unknown one counts as unset. */
+export type InsertPositionSettings = {
+  readonly insert_before?: MaybeUnknown<string> | null;
+  readonly insert_after?: MaybeUnknown<string> | null;
+};
+
+/**
+ * Returns the name of the anchor setting whose regular expression matches no line, or undefined if there is no such
+ * setting.
+ */
+export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertPositionSettings) =>
+  (["insert_before", "insert_after"] as const).find((name) => {
+    const regexp = anchors[name];
+    if (typeof regexp !== "string" || regexp === "BOF" || regexp === "EOF") return false;
+    return !lines.some(({ text }) => compileRegexp(regexp).test(text));
+  });
+
+/** Returns the index at which to insert a new line. If the anchor matches no line, the index is the end of the file. */
+export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositionSettings): number {
+  const { insert_before: before, insert_after: after } = anchors;
+  if (typeof before === "string") {
+    if (before === "BOF") return 0;
+    const regexp = compileRegexp(before);
+    const index = lines.findIndex(({ text }) => regexp.test(text));
+    return index < 0 ? lines.length : index;
+  }
+  if (typeof after === "string" && after !== "EOF") {
+    const regexp = compileRegexp(after);
+    const index = lines.findLastIndex(({ text }) => regexp.test(text));
+    return index < 0 ? lines.length : index + 1;
+  }
+  return lines.length;
+}
+
+/** Returns a warning that an anchor setting matches no line, so that the new content will be appended. */
+export const unmatchedAnchorWarning = (
+  path: string,
+  setting: keyof InsertPositionSettings,
+  noun: "line" | "block",
+): Diagnostic =>
+  warningDiagnostic(
+    "insertion-anchor-not-found",
+    "Insertion point not found",
+    `On the host, no line in ${path} matches ${setting}. The new ${noun} will be added at the end of the file, where it may have a different effect (for example, inside a Match block in sshd_config). Check the regular expression.`,
+    { attribute: at(setting) },
+  );

@@ -1,0 +1,38 @@
+/**
+ * @module Runs package manager commands, and retries them while another process holds the lock. The shell captures
+ * their output, so that a lost connection cannot interrupt a command by closing its output stream.
+ */
+import { raw, type Script, script } from "../../framework/index.ts";
+import type { CommandResultPatterns, LockWaitOptions } from "./package-manager.ts";
+
+/** A script that exits with an error unless it runs as root. */
+export const requireRootScript: Script = raw(
+  `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh block.' >&2; exit 1; fi`,
+);
+
+/**
+ * Returns a script that defines `c3x_try COMMAND…`. That function retries the command while the lock is held, and
+ * stores its output in `$c3x_out`.
+ */
+export const tryWithLock = (
+  { lockTimeout }: LockWaitOptions,
+  { locked, succeeded = raw("'0 '*"), errorFilter }: CommandResultPatterns,
+): Script => script`c3x_deadline=$(($(date +%s) + ${lockTimeout}))
+c3x_print_output() {
+  ${errorFilter === undefined ? raw("") : script`printf '%s\n' "$1" | ${errorFilter} >&2 ||`}
+    printf '%s\n' "$1" >&2
+}
+c3x_try() {
+  while :; do
+    c3x_out=$("$@" </dev/null 2>&1)
+    c3x_status=$?
+    case "$c3x_status $c3x_out" in
+      ${succeeded}) return 0 ;;
+      ${locked})
+        if [ "$(date +%s)" -lt "$c3x_deadline" ]; then sleep 1; continue; fi
+        echo 'another process holds the package manager lock' >&2 ;;
+    esac
+    c3x_print_output "$c3x_out"
+    return "$c3x_status"
+  done
+}`;

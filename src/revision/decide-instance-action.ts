@@ -1,0 +1,353 @@
+/**
+ * @module Plans one instance. It computes the planned object, the action and its reasons, and whether the revision is
+ * kept. The functions are pure and are shared by all engines.
+ */
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { hasErrors } from "../diagnostics/diagnostic.ts";
+import { isElements, isEntries, isWhollyKnown } from "../values/nested-values.ts";
+import { at, type Path, pathEquals } from "../values/path.ts";
+import { type Plain, toPlain } from "../values/plain-data.ts";
+import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
+import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
+import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from "./change-reasons.ts";
+import { substituteIgnoredSettings } from "./drift-policy.ts";
+import { compareObjects, getRootName, type ObjectComparison } from "./object-comparison.ts";
+import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
+import { getFields, isEquivalentOnHost, type ObjectFields, proposeFields } from "./proposed-object.ts";
+import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
+import { type SettingChange, toSettingChanges } from "./setting-change.ts";
+import {
+  differingPaths,
+  isSkippedByCondition,
+  planSkipAttributes,
+  planSkippedFields,
+  wasSkipped,
+} from "./skipped-instances.ts";
+
+/** The parts of a resource type's definition that are needed to plan an instance. */
+export interface PlannableKind {
+  readonly type: string;
+  /**
+   * Whether the resource type manages an object (`step`) or runs something, like a handler (`action`). An action's
+   * `revision` changes only when it runs.
+   */
+  readonly role: "step" | "action";
+  readonly schema: ResourceSchema;
+  readonly plan?: (diff: ResourceDiff) => void;
+  readonly changed?: (input: ChangeHookInput) => ChangeAction;
+}
+
+/**
+ * The argument of a resource type's `changed` hook, which chooses between no-op, update and replace (rule X2). Unset
+ * attributes are null. If an input is unknown, the hook sees its stored value, and Conn3x plans at least an update.
+ */
+export interface ChangeHookInput extends ChangeContext {
+  readonly old: { readonly [name: string]: Plain };
+  readonly new: { readonly [name: string]: Plain };
+  /** The action that Conn3x would choose without the hook. This is the only field that reflects drift. */
+  readonly proposed: ChangeAction;
+}
+
+/**
+ * The configuration edits and dependency changes that may have caused a change to an instance. They are passed to the
+ * resource type's implementation during both plan and apply (rule X5).
+ */
+export interface ChangeContext {
+  /** The edits to the configuration since the last apply. */
+  readonly changes: readonly SettingChange[];
+  /**
+   * The referenced instances that the plan updates or replaces, sorted by address (rule X4). Only the embedded engine
+   * provides them.
+   */
+  readonly dependencies: readonly DependencyChange[];
+}
+
+/** The data from which {@link decide} plans one instance. */
+export interface PlanDecisionInput {
+  /** The configured object, in which unset attributes are null. */
+  readonly config: Value;
+  /** The refreshed object, including any drift. It is null if the instance is not in the state. */
+  readonly prior: Value;
+  /** The object as it was last applied. It is null if there is no prior object. */
+  readonly lastApplied: Value;
+  /**
+   * Whether an earlier update was interrupted. If so, the instance gets a new `revision` even if the host is already in
+   * the desired state, so that its handlers still run.
+   */
+  readonly unsettled?: boolean;
+  /**
+   * The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. See
+   * `AttributeOptions.fits`.
+   */
+  readonly exact?: ReadonlyMap<string, string>;
+  /** Whether the instance was imported and has not been applied since. */
+  readonly imported?: boolean;
+  /** The dependencies that the plan updates or replaces. Only the embedded engine provides them. */
+  readonly dependencies?: readonly DependencyChange[];
+  /** The paths that are sensitive in addition to those that the schema marks. */
+  readonly sensitive?: readonly Path[];
+  /** Whether the instance now targets a different host from the one on which the prior object was read. */
+  readonly elsewhere?: boolean;
+  /** The edits to write-only settings, whose values are neither stored nor planned. */
+  readonly writeOnlyEdits?: readonly PropertyChange[];
+  /**
+   * The names of write-only settings that were edited without changing the secret itself. The same value only moved to
+   * or from another setting, so the host needs no change.
+   */
+  readonly sameSecrets?: ReadonlySet<string>;
+}
+
+export interface PlanDecisionResult {
+  readonly planned: Value;
+  readonly decision: Decision;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/**
+ * Plans an instance that is in the configuration. Use {@link decideDelete} for an instance that has been removed from
+ * it.
+ *
+ * @throws RangeError if the kind's `changed` hook returns an invalid action
+ */
+export function decide(kind: PlannableKind, input: PlanDecisionInput): PlanDecisionResult {
+  const config = getFields(input.config)!;
+  const prior = getFields(input.prior);
+  if (kind.role === "step" && isSkippedByCondition(config) === true)
+    return decideSkipped(kind.schema, config, input);
+  // An instance that was skipped by `when = false` has a state entry but nothing on the host, so plan it as a create.
+  if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
+    return decideCreate(kind, config, prior);
+  return decideExisting(kind, input, config, prior);
+}
+
+/** Plans the deletion of an instance that is no longer in the configuration. */
+export function decideDelete(prior: Value, reason: Reason): PlanDecisionResult {
+  return {
+    planned: nullValue(prior.type),
+    diagnostics: [],
+    decision: { ...noChangeDecision, action: "delete", reasons: [reason] },
+  };
+}
+
+const noChangeDecision: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
+
+function decideCreate(
+  kind: PlannableKind,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
+): PlanDecisionResult {
+  const noIgnoredSettings = new Set<string>();
+  const { planned, diagnostics } = runPlanHook(kind, config, {
+    prior: undefined,
+    applied: undefined,
+    externallyManaged: noIgnoredSettings,
+  });
+  planned.set("revision", unknownValue(planned.get("revision")!.type));
+  const decision: Decision =
+    prior === undefined
+      ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
+      : { ...noChangeDecision, action: "update", reasons: [{ kind: "config", paths: [at("when")] }] };
+  return { planned: objectOfSchema(kind.schema, planned), diagnostics, decision };
+}
+
+function decideSkipped(
+  schema: ResourceSchema,
+  config: ObjectFields,
+  { prior }: PlanDecisionInput,
+): PlanDecisionResult {
+  const stored = getFields(prior);
+  const planned = planSkippedFields(schema, config, stored);
+  const paths = stored === undefined ? [] : differingPaths(stored, planned);
+  if (stored !== undefined && paths.length === 0)
+    return { planned: prior, diagnostics: [], decision: noChangeDecision };
+  const decision: Decision =
+    stored === undefined
+      ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
+      : {
+          ...noChangeDecision,
+          action: "update",
+          reasons: [{ kind: "config", paths: wasSkipped(stored) ? paths : [at("when")] }],
+        };
+  return { planned: objectOfSchema(schema, planned), diagnostics: [], decision };
+}
+
+function decideExisting(
+  kind: PlannableKind,
+  input: PlanDecisionInput,
+  config: ObjectFields,
+  prior: ObjectFields,
+): PlanDecisionResult {
+  const applied = getFields(input.lastApplied) ?? prior;
+  const { writeOnlyEdits = [] } = input;
+  const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
+  const owned = substituteIgnoredSettings(kind.schema, config, prior, applied, rewritten);
+  const { exact } = input;
+  const before = { prior, applied, externallyManaged: owned.externallyManaged, ...(exact && { exact }) };
+  const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
+  const diagnostics = [...owned.diagnostics, ...custom.diagnostics];
+  const planned = custom.planned;
+  const compared = compareObjects(kind.schema, {
+    config,
+    prior,
+    applied,
+    planned,
+    externallyManaged: owned.externallyManaged,
+    writeOnlyEdits,
+    ...(input.sameSecrets && { sameSecrets: input.sameSecrets }),
+    ...(input.exact && { exact: input.exact }),
+  });
+  const unsettled = input.unsettled === true && kind.role === "step";
+  const comparison = unsettled ? { ...compared, differs: true, touchesHost: true } : compared;
+  const forced = hasErrors(diagnostics) ? [] : findReplacementPaths(kind.schema, comparison, custom.forced);
+  const action = chooseAction(kind, input, applied, planned, comparison, forced);
+  // If the instance's own edits and drift do not explain the action, the `changed` hook must have chosen it because a
+  // dependency changed.
+  const isCausedByDependencies =
+    action !== "none" && (!comparison.differs || (action === "replace" && forced.length === 0));
+  const others = isCausedByDependencies ? dependencyReasons(input.dependencies ?? []) : [];
+  const { imported = false } = input;
+  const requiresReplace = action === "replace" && forced.length === 0 ? [at("revision")] : forced;
+  if (action === "none") {
+    return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
+  }
+  // A handler can rerun as an in-place update instead of a replacement. Its `plan` hook requests this by
+  // making `revision` unknown.
+  const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
+  const runsAgain =
+    action === "replace" ||
+    runsInPlace ||
+    (kind.role === "step" && (comparison.touchesHost || others.length > 0));
+  const revision = prior.get("revision")!;
+  planned.set("revision", runsAgain || isNull(revision) ? unknownValue(revision.type) : revision);
+  return {
+    planned: objectOfSchema(kind.schema, planned),
+    diagnostics,
+    decision: {
+      action: action,
+      reasons: runsInPlace
+        ? [{ kind: "triggers", paths: [at("triggers")] }]
+        : collectReasons(kind.schema, action, comparison, { requiresReplace, others, unsettled, imported }),
+      edits: comparison.edits,
+      drift: comparison.drift,
+      requiresReplace,
+      ...(runsInPlace ? { runs: true as const } : {}),
+    },
+  };
+}
+
+function collectReasons(
+  schema: BlockSchema,
+  action: ChangeAction,
+  comparison: ObjectComparison,
+  { requiresReplace, others, unsettled, imported }: ChangeReasonInputs,
+): readonly Reason[] {
+  const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
+  // If the `changed` hook requested the replacement, `revision` is reported to the engine as the attribute that forces
+  // it. Show the user the edited settings instead, because they are the real cause.
+  const byEdits =
+    comparison.edits.length > 0 && requiresReplace.every((path) => getRootName(path) === "revision");
+  const paths = byEdits ? comparison.edits.map(({ path }) => path) : requiresReplace;
+  if (action === "replace") return others.length > 0 ? others : own(replaceReasons(schema, paths));
+  return [...own(updateReasons(comparison, unsettled)), ...others];
+}
+
+interface ChangeReasonInputs {
+  readonly requiresReplace: readonly Path[];
+  /** The reasons that are caused by changes to dependencies. */
+  readonly others: readonly Reason[];
+  readonly unsettled: boolean;
+  readonly imported: boolean;
+}
+
+/**
+ * Computes the default planned values from the configuration and prior state, and lets the resource type's `plan` hook
+ * adjust them.
+ */
+function runPlanHook(
+  kind: PlannableKind,
+  config: ObjectFields,
+  before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact">,
+  elsewhere = false,
+): PlanHookResult {
+  const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);
+  const diff = new ResourceDiff({ type: kind.type, schema: kind.schema, config, ...before }, proposed);
+  kind.plan?.(diff);
+  const outcome = diff.outcome();
+  planSkipAttributes(kind.schema, config, outcome.planned);
+  return outcome;
+}
+
+function findReplacementPaths(
+  schema: BlockSchema,
+  { edits, drift }: ObjectComparison,
+  forced: readonly Path[],
+): readonly Path[] {
+  // Changing a setting from unset to its explicit default value, or back, must not force a replacement.
+  const isRespelled = ({ path, before, after }: PropertyChange): boolean => {
+    const attribute = path.length === 1 ? schema.attributes[getRootName(path)] : undefined;
+    return (
+      attribute?.default !== undefined &&
+      before !== undefined &&
+      after !== undefined &&
+      isEquivalentOnHost(attribute, before, after, undefined)
+    );
+  };
+  const identity = [...edits, ...drift]
+    .filter((change) => !isRespelled(change))
+    .map(({ path }) => at(getRootName(path)))
+    .filter((path) => schema.attributes[getRootName(path)]?.identity ?? false);
+  return [...identity, ...forced].filter((path, i, all) => all.findIndex((p) => pathEquals(p, path)) === i);
+}
+
+function chooseAction(
+  kind: PlannableKind,
+  { dependencies = [], sensitive = [] }: PlanDecisionInput,
+  applied: ObjectFields,
+  planned: ObjectFields,
+  comparison: ObjectComparison,
+  requiresReplace: readonly Path[],
+): ChangeAction {
+  if (requiresReplace.length > 0) return "replace";
+  const defaultAction: ChangeAction = comparison.differs ? "update" : "none";
+  if (kind.changed === undefined) return defaultAction;
+  const action = kind.changed({
+    old: plainObject(applied),
+    new: plainObject(
+      new Map([...planned].map(([name, value]) => [name, replaceUnknowns(value, applied.get(name))])),
+    ),
+    changes: toSettingChanges(comparison.edits, kind.schema, sensitive),
+    dependencies,
+    proposed: defaultAction,
+  });
+  if (!validActions.has(action)) {
+    throw new RangeError(
+      `The "changed" hook of ${kind.type} returned ${JSON.stringify(action)}, but it must return "none", "update" or "replace".`,
+    );
+  }
+  // Plan an update if any edited value is still unknown, even if the `changed` hook returned `none`. The final value
+  // may require a change (rule X2).
+  const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));
+  return action === "none" && unknownInput ? "update" : action;
+}
+
+const validActions: ReadonlySet<ChangeAction> = new Set(["none", "update", "replace"]);
+
+/** Replaces the unknown parts of a value with the stored values, or with null if none are stored. */
+function replaceUnknowns(value: Value, saved: Value | undefined): Value {
+  if (isWhollyKnown(value)) return value;
+  if (isUnknown(value)) return saved ?? nullValue(value.type);
+  const { type, data } = value;
+  if (isElements(data)) {
+    const old = saved !== undefined && isElements(saved.data) ? saved.data : [];
+    return { type, data: data.map((element, i) => replaceUnknowns(element, old[i])) };
+  }
+  if (!isEntries(data)) return value;
+  const old = saved !== undefined && isEntries(saved.data) ? saved.data : new Map<string, Value>();
+  return {
+    type,
+    data: new Map([...data].map(([name, inner]) => [name, replaceUnknowns(inner, old.get(name))])),
+  };
+}
+
+const plainObject = (fields: ObjectFields): { readonly [name: string]: Plain } =>
+  Object.fromEntries([...fields].map(([name, value]) => [name, toPlain(value)]));

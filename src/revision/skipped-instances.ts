@@ -1,0 +1,82 @@
+/**
+ * @module Plans instances that are skipped because their `when` condition is false. They are recorded in the state, but
+ * their host is not read or changed while they remain skipped.
+ */
+
+import { at } from "../values/path.ts";
+import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
+import { boolType } from "../values/type.ts";
+import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
+import { valuesEqual } from "../values/value-equality.ts";
+import type { ObjectFields } from "./proposed-object.ts";
+
+/** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
+export function isSkippedByCondition(config: ObjectFields): boolean | undefined {
+  const when = config.get("when");
+  if (when === undefined || isNull(when)) return false;
+  return isUnknown(when) ? undefined : when.data === false;
+}
+
+/** Checks whether the last apply skipped a stored instance. */
+export const wasSkipped = (stored: ObjectFields | undefined): boolean =>
+  stored?.get("skipped")?.data === true;
+
+/** Checks whether a stored instance has ever been applied to its host. */
+const wasApplied = (stored: ObjectFields | undefined): boolean =>
+  stored !== undefined && (!wasSkipped(stored) || stored.get("applied")?.data === true);
+
+/**
+ * Returns the planned object for a skipped instance, which has the configured values and null for computed attributes.
+ * An instance that was already skipped keeps its revision. A newly skipped instance gets a new revision because its
+ * object is removed from the host.
+ */
+export function planSkippedFields(
+  schema: BlockSchema,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
+): Map<string, Value> {
+  const planned = new Map<string, Value>();
+  for (const [name, attribute] of attributeEntries(schema)) {
+    const configured = config.get(name)!;
+    const isLeftOut = attribute.writeOnly !== undefined || (attribute.computed && isNull(configured));
+    planned.set(name, isLeftOut ? nullValue(attribute.type) : configured);
+  }
+  for (const name of Object.keys(schema.blocks)) planned.set(name, config.get(name)!);
+  const revision = schema.attributes.revision!;
+  planned.set("skipped", boolValue(true));
+  planned.set("applied", boolValue(wasApplied(prior)));
+  planned.set("revision", wasSkipped(prior) ? prior!.get("revision")! : unknownValue(revision.type));
+  planned.set("id", prior?.get("id") ?? unknownValue(schema.attributes.id!.type));
+  return planned;
+}
+
+/**
+ * Returns the paths of the settings that were edited while an instance is skipped by `when = false`. Such edits update
+ * only the state, not the host.
+ */
+export const differingPaths = (before: ObjectFields, after: ObjectFields) =>
+  [...after].filter(([name, value]) => !valuesEqual(value, before.get(name)!)).map(([name]) => at(name));
+
+/**
+ * Plans the `skipped` and `applied` attributes for an instance whose `when` condition is true, unset or unknown. An
+ * unknown condition also makes all unset computed attributes unknown, except `id`.
+ */
+export function planSkipAttributes(
+  schema: BlockSchema,
+  config: ObjectFields,
+  planned: Map<string, Value>,
+): void {
+  if (schema.attributes.skipped === undefined) return;
+  // Without a `when` condition, both attributes stay null so that they do not clutter every plan.
+  const hasCondition = !isNull(config.get("when")!);
+  const skip = isSkippedByCondition(config);
+  if (skip !== undefined) {
+    planned.set("skipped", hasCondition ? boolValue(skip) : nullValue(boolType));
+    planned.set("applied", hasCondition ? boolValue(!skip) : nullValue(boolType));
+    return;
+  }
+  for (const [name, attribute] of attributeEntries(schema)) {
+    if (attribute.computed && name !== "id" && isNull(config.get(name)!))
+      planned.set(name, unknownValue(attribute.type));
+  }
+}

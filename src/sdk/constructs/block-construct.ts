@@ -1,0 +1,83 @@
+/** @module Defines the base class for constructs that are synthesized to one configuration block. */
+import { Construct, type IConstruct } from "constructs";
+import { getTarget, SynthesisError } from "./synthesis-target.ts";
+
+export interface BlockConstructProps {
+  /**
+   * The block's name in the configuration and the state. Defaults to the construct's path below its circuit, app or
+   * stack, joined with underscores. Set it explicitly to keep the name stable when you move the construct.
+   */
+  readonly name?: string;
+}
+
+/** The options that circuits, steps, handlers and modules have in common. */
+export interface CommonConstructOptions extends BlockConstructProps {
+  /**
+   * The analyzer rules that this construct may violate, each mapped to a reason, such as
+   * `{ "security/world-writable": "…" }`.
+   */
+  allow_findings?: Record<`${string}/${string}`, string>;
+}
+
+let creationCounter = 0;
+
+export abstract class BlockConstruct extends Construct {
+  readonly name: string;
+  /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
+  readonly #position = creationCounter++;
+
+  /**
+   * Creates an element and derives its default name from the construct path.
+   *
+   * @param owner the circuit, app or stack within which the element's name is unique
+   */
+  protected constructor(
+    scope: Construct,
+    id: string,
+    readonly blockType: string,
+    name: string | undefined,
+    readonly owner: IConstruct = getTarget(scope).root,
+  ) {
+    super(scope, id);
+    const path = this.node.scopes.slice(owner.node.scopes.length);
+    this.name = name ?? path.map(({ node }) => node.id).join("_");
+  }
+
+  /** Returns the elements of an app, stack or circuit in creation order. */
+  static ownedBy(owner: IConstruct): readonly BlockConstruct[] {
+    return owner.node
+      .findAll()
+      .filter((found): found is BlockConstruct => found instanceof BlockConstruct && found.owner === owner)
+      .sort((a, b) => a.#position - b.#position);
+  }
+
+  get labels(): readonly string[] {
+    return [this.name];
+  }
+
+  /**
+   * Returns the block's arguments and nested blocks. It is called during synthesis, after aspects have been applied.
+   */
+  abstract toBody(): object;
+
+  /**
+   * Returns the HCL address to use for this element in an expression that belongs to the construct `scope`.
+   *
+   * @throws SynthesisError if `scope` is in a different app or stack
+   */
+  addressFrom(scope: IConstruct): string {
+    this.requireSameTarget(scope);
+    return [this.blockType, ...this.labels].join(".");
+  }
+
+  protected requireSameTarget(scope: IConstruct): void {
+    if (!scope.node.scopes.includes(getTarget(this).root))
+      throw new SynthesisError(
+        scope,
+        `Cannot reference ${this.node.path} because it is in another stack or app. Pass its values through an output.`,
+      );
+  }
+}
+
+/** An entry in `depends_on`: a Conn3x construct, a CDK resource or module, or an address such as `aws_instance.web`. */
+export type Dependency = BlockConstruct | { readonly fqn: string } | string;

@@ -1,0 +1,270 @@
+/**
+ * @module Defines the constructs for steps, handlers and module calls. Their options have the same names and meanings
+ * as in docs/reference/language.md.
+ */
+import { isAbsolute, resolve } from "node:path";
+import type { Construct, IConstruct } from "constructs";
+import { resourceName } from "../../compiler/index.ts";
+import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./block-construct.ts";
+import { expr, reference } from "./expression.ts";
+import type { Expression, Input, Inputs, Reference } from "./input-types.ts";
+import type { Definition, Kind } from "./kind.ts";
+import type { CommonAttributes, Drift, Ssh } from "./kinds.generated.ts";
+import type { CheckedModuleSource, ModuleOutputs, ModuleVariables } from "./ready-made-circuit-types.ts";
+import { pathFromTarget, SynthesisError } from "./synthesis-target.ts";
+
+export interface HandlerOptions extends CommonConstructOptions {
+  /** The login settings that override those of the circuit. */
+  ssh?: Input<Ssh>;
+}
+
+interface StepAndModuleOptions extends CommonConstructOptions {
+  /**
+   * A map or an array of strings. One instance is created per entry on each host, and `each` refers to the current
+   * entry.
+   */
+  for_each?: Input<Record<string, unknown> | readonly string[]>;
+  /** A condition that is evaluated per host. Hosts on which it is false are skipped. */
+  when?: Input<boolean>;
+  /** Whether to run on only one of the circuit's hosts. */
+  run_once?: boolean;
+  /** The handlers to notify. They run on each host where this step or module made a change. */
+  notify?: readonly AnyHandler[];
+  /** Additional dependencies. A handler in this list runs immediately before this step or module. */
+  depends_on?: readonly Dependency[];
+  /** The tags that `-tags` and `-skip-tags` match against. */
+  tags?: readonly string[];
+}
+
+type AnyHandler = BlockConstruct & { readonly role: "handler" };
+
+/** A custom condition for a variable validation, precondition or postcondition. */
+export interface Condition {
+  condition: Input<boolean>;
+  error_message: Input<string>;
+}
+
+export interface StepOptions<Settings = Record<string, unknown>>
+  extends StepAndModuleOptions,
+    HandlerOptions {
+  /** The host to delegate the step to, given as the name of a host in the circuit or as login settings. */
+  run_on?: Input<string | (Ssh & { address: string })>;
+  /**
+   * Whether to delete or keep the object when the step is removed. By default, objects that Conn3x created are deleted
+   * and adopted objects are kept.
+   */
+  on_remove?: Input<"delete" | "keep">;
+  /** Controls how drift is handled. `ignore` lists the settings that are managed externally. */
+  drift?: Inputs<Pick<Drift, "mode">> & {
+    ignore?: readonly `${keyof Settings & string}${"" | `${"." | "["}${string}`}`[];
+  };
+  /**
+   * Retries the step if it fails. `attempts` includes the first attempt and defaults to 3. `interval` is a duration and
+   * defaults to `"5s"`.
+   */
+  retries?: Inputs<{ attempts?: number; interval?: string }>;
+  /** Whether to continue with later steps if this step fails. */
+  ignore_errors?: boolean;
+  /** The settings of OpenTofu's `lifecycle` block. */
+  lifecycle?: {
+    create_before_destroy?: boolean;
+    prevent_destroy?: boolean;
+    ignore_changes?: readonly string[] | "all";
+    replace_triggered_by?: readonly (Dependency | Expression)[];
+    precondition?: readonly Condition[];
+    postcondition?: readonly Condition[];
+  };
+}
+
+export type ModuleOptions<Source extends string = string> = ModuleCallOptions<Source> &
+  ModuleVariables<NoInfer<Source>>;
+
+interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions {
+  /**
+   * The module's source. It can be an absolute directory, a `./` or `../` path relative to the program's working
+   * directory, or any other module source that HCL accepts.
+   */
+  source: CheckedModuleSource<Source>;
+  version?: string;
+  /** The name of the circuit to run, if the module defines more than one. */
+  circuit?: string;
+}
+
+abstract class CircuitChildConstruct<Options extends CommonConstructOptions> extends BlockConstruct {
+  declare readonly owner: BlockConstruct;
+  /** The options of this step, handler or module call. CDK aspects may modify them before synthesis. */
+  readonly options: Omit<Options, "name">;
+
+  protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
+    const circuit = scope.node.scopes.findLast(
+      (one) => one instanceof BlockConstruct && one.blockType === "circuit",
+    );
+    if (circuit === undefined)
+      throw new SynthesisError(
+        scope,
+        `The ${type} "${id}" must be created inside a Circuit, either directly or in a nested construct.`,
+      );
+    super(scope, id, type, name, circuit);
+    this.options = options;
+  }
+
+  /** The resource type that this step or handler compiles to, or `module` for a module call. */
+  protected abstract get compiledType(): string;
+
+  protected compiledAddress(scope: IConstruct): string {
+    this.requireSameTarget(scope);
+    return `${this.compiledType}.${resourceName(this.owner.name, this.name)}`;
+  }
+
+  override addressFrom(scope: IConstruct): string {
+    return scope.node.scopes.includes(this.owner) ? super.addressFrom(scope) : this.compiledAddress(scope);
+  }
+}
+
+/** A step, which manages one object or runs one command on each host of a circuit. */
+export class Step<
+  Settings = Record<string, unknown>,
+  Attributes = unknown,
+> extends CircuitChildConstruct<StepOptions> {
+  readonly kind: string;
+  /** The step's settings, such as `path` for a file. CDK aspects may modify them before synthesis. */
+  readonly settings: Inputs<Settings>;
+  /**
+   * A reference to all instances of the step, keyed by `HOST`, or by `HOST/KEY` with `for_each`. Use it in outputs,
+   * other circuits and other resources.
+   */
+  readonly instances = reference<Record<string, Settings & Attributes & CommonAttributes>>(
+    (scope) => this.compiledAddress(scope),
+    true,
+  );
+
+  constructor(
+    scope: Construct,
+    id: string,
+    { kind, settings }: Definition<"step", Settings, Attributes>,
+    options: StepOptions<NoInfer<Settings>> = {},
+  ) {
+    super(scope, id, "step", options);
+    this.kind = kind;
+    this.settings = { ...settings };
+  }
+
+  /** Checks whether a construct is a step of the given kind, as in `Step.is(node, file)`. */
+  static is<S, A>(construct: IConstruct, { kind }: Kind<"step", S, A>): construct is Step<S, A> {
+    return construct instanceof Step && construct.kind === kind;
+  }
+
+  /**
+   * A reference to the step's settings and results on the current host, for use in later steps of the same circuit. If
+   * the step has `for_each`, use {@link at} instead.
+   */
+  get attributes(): Reference<Settings & Attributes & CommonAttributes> {
+    return reference((scope) => this.#onSameHost(scope));
+  }
+
+  /** Returns the step's {@link attributes} for one `for_each` key. */
+  at(key: Input<string>): Reference<Settings & Attributes & CommonAttributes> {
+    return expr<Settings & Attributes & CommonAttributes>`${this.attributes}[${key}]`;
+  }
+
+  /**
+   * A value that changes whenever this step modifies the current host. If the step uses `for_each`, a change to any of
+   * its instances changes the value.
+   */
+  get revision(): Expression<string> {
+    return reference<string>((scope) => {
+      const step = this.#onSameHost(scope);
+      if (this.options.for_each === undefined) return `${step}.revision`;
+      return `jsonencode({ for key, one in ${step} : key => one.revision })`;
+    });
+  }
+
+  #onSameHost(scope: IConstruct): string {
+    if (scope.node.scopes.includes(this.owner)) return this.addressFrom(scope);
+    throw new SynthesisError(
+      scope,
+      `Cannot reference ${this.node.path} from outside its circuit without specifying a host. Select the host by name, for example: step.instances.web1.revision.`,
+    );
+  }
+
+  protected get compiledType(): string {
+    return `conn3x_${this.kind === "template" ? "file" : this.kind}`;
+  }
+
+  toBody(): object {
+    return { [this.kind]: this.settings, ...sequenceBody(this, this.options) };
+  }
+}
+
+/** An action that runs on a host after a step that notifies it has changed that host. */
+export class Handler<
+  Settings = Record<string, unknown>,
+  Attributes = unknown,
+> extends CircuitChildConstruct<HandlerOptions> {
+  readonly role = "handler";
+  readonly kind: string;
+  /** The handler's settings, such as the name of a service. CDK aspects may modify them before synthesis. */
+  readonly settings: Inputs<Settings>;
+  /** A reference to all instances of the handler, keyed by host name. */
+  readonly instances = reference<Record<string, Attributes & CommonAttributes>>(
+    (scope) => this.compiledAddress(scope),
+    true,
+  );
+
+  constructor(
+    scope: Construct,
+    id: string,
+    { kind, settings }: Definition<"handler", Settings, Attributes>,
+    options: HandlerOptions = {},
+  ) {
+    super(scope, id, "handler", options);
+    this.kind = kind;
+    this.settings = { ...settings };
+  }
+
+  protected get compiledType(): string {
+    return `conn3x_${this.kind}_action`;
+  }
+
+  toBody(): object {
+    return { [this.kind]: this.settings, ...this.options };
+  }
+}
+
+/** A call to a circuit module. The module's steps run at this position in the calling circuit. */
+export class Module<
+  Outputs = unknown,
+  Source extends string = string,
+> extends CircuitChildConstruct<ModuleOptions> {
+  /** A reference to the module's outputs. */
+  readonly outputs = reference<ModuleOutputs<Source, Outputs>>((scope) => this.addressFrom(scope));
+  protected readonly compiledType = "module";
+
+  constructor(scope: Construct, id: string, options: ModuleOptions<Source>) {
+    const { source } = options;
+    super(scope, id, "module", { ...options, source: source.startsWith(".") ? resolve(source) : source });
+  }
+
+  toBody(): object {
+    const { source, variables, ...options } = this.options;
+    return {
+      ...variables,
+      source: isAbsolute(source)
+        ? `./${pathFromTarget(this, source)}`.replace(/^\.\/(?=\.\.\/)/, "")
+        : source,
+      ...sequenceBody(this, options),
+    };
+  }
+}
+
+function sequenceBody(member: BlockConstruct, options: StepAndModuleOptions): object {
+  const foreign = options.notify?.find(({ owner }) => owner !== member.owner);
+  if (foreign !== undefined)
+    throw new SynthesisError(
+      member,
+      "The notify option accepts only Handler objects from the same circuit. Create a separate handler in each circuit.",
+    );
+  return Array.isArray(options.for_each)
+    ? { ...options, for_each: expr`toset(${options.for_each})` }
+    : options;
+}

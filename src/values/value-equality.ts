@@ -1,0 +1,37 @@
+/** @module Compares values for structural equality. */
+
+import { BigFloat } from "./big-float.ts";
+import { typeEquals } from "./type.ts";
+import { Unknown, type Value, type ValuePayload } from "./value-representation.ts";
+
+/**
+ * Checks whether two values have the same type and data, ignoring marks and refinements. Two unknown values of the same
+ * type are equal, as is required for comparing plans. In contrast, HCL's `==` operator would return unknown.
+ */
+export function valuesEqual(a: Value, b: Value): boolean {
+  return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data));
+}
+
+function dataEqual(a: ValuePayload, b: ValuePayload): boolean {
+  if (a === b) return true;
+  if (a === null || b === null) return false;
+  if (a instanceof Unknown) return b instanceof Unknown;
+  if (a instanceof BigFloat) return b instanceof BigFloat && a.equals(b);
+  if (isList(a)) {
+    return isList(b) && a.length === b.length && a.every((element, i) => valuesEqual(element, b[i]!));
+  }
+  if (a instanceof Map) {
+    if (!(b instanceof Map) || a.size !== b.size) return false;
+    for (const [key, value] of a) {
+      const other: Value | undefined = b.get(key);
+      if (other === undefined || !valuesEqual(value, other)) return false;
+    }
+    return true;
+  }
+  return false;
+}
+
+/** Checks whether data is an array. Unlike `Array.isArray`, it narrows {@link ValuePayload} to a readonly array. */
+function isList(data: ValuePayload): data is readonly Value[] {
+  return Array.isArray(data);
+}
