@@ -19,7 +19,7 @@ export const mayStartPrograms = (): boolean => !isDisabled;
 
 /** The error that is thrown when a program is started while execution is disabled. */
 class ExecutionDisabledError extends DisplayableError {
-  override readonly name = "ProgramRefused";
+  override readonly name = "ExecutionDisabledError";
 
   constructor(program: string) {
     super(`cannot start ${program} because running programs on this machine is disabled`);
