@@ -7,6 +7,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -41,15 +42,23 @@ export function verifyObject(
       { expected: desired, found: observed },
       { facts },
     );
-    if (differences !== undefined)
-      throw mismatch(`the object still differed from the configuration${listDifferences(differences, show)}`);
+    if (differences !== undefined) {
+      const differs = "the object still differed from the configuration";
+      throw mismatch(`${differs}${listDifferences(differences, show)}`, differs, name);
+    }
     const setting = quoted(displayName(kind.schema, name));
     const withoutValues = `${setting} does not have the expected value`;
-    const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(desired[name])}`;
-    // Hide derived values such as a content hash, which would be misleading if shown as the value of the setting.
-    const isStandIn = setting !== quoted(name) && name !== "rendered";
-    const isHidden = isStandIn || isSensitive(kind.schema, desired, name);
-    throw mismatch((isHidden ? "" : show(withValues)) || withoutValues, withoutValues);
+    const [actual, expected] = [formatValue(observed[name]), formatValue(desired[name])];
+    // A derived value such as a content hash would be misleading if shown as the value of the setting. A long value is
+    // omitted instead of truncated, because the engine could not mask a truncated secret.
+    const isDerived = setting !== quoted(name);
+    const isLong = Math.max(actual.length, expected.length) > maxValueLength;
+    if (isDerived || isLong || isSensitive(kind.schema, desired, name)) throw mismatch(withoutValues);
+    throw mismatch(
+      show(`${setting} is ${actual} instead of ${expected}`) || withoutValues,
+      withoutValues,
+      name,
+    );
   }
   return { facts, observed, exact: exactNames(kind, facts, observed) };
 }
@@ -65,10 +74,8 @@ function isSensitive({ attributes }: ResourceSchema, desired: PlainObject, name:
 /** The maximum number of characters of a value in a message. */
 const maxValueLength = 200;
 
-function formatValue(value: Plain | undefined): string {
-  const text = typeof value === "string" ? quoted(value) : JSON.stringify(value ?? null);
-  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
-}
+const formatValue = (value: Plain | undefined): string =>
+  typeof value === "string" ? quoted(value) : JSON.stringify(value ?? null);
 
 /**
  * Verifies that a removed object no longer exists.
@@ -83,7 +90,7 @@ export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: Read
 
 const mismatchFailureFactory =
   (kind: AnyStepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
-  (problem: string, withoutValues = problem): InstanceFailure => {
+  (problem: string, withoutValues = problem, setting?: string): InstanceFailure => {
     // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =
       after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
@@ -92,6 +99,8 @@ const mismatchFailureFactory =
       `${kind.id.of(desired)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
     const error = {
       ...errorDiagnostic("verification-failed", "Failed to verify the change", describe(problem)),
+      // The engine shows the values only if it has the name of the setting that they belong to, and that setting is not sensitive.
+      ...(setting !== undefined && { attribute: at(setting) }),
       ...(withoutValues !== problem && { withoutValues: describe(withoutValues) }),
     };
     return new InstanceFailure(
