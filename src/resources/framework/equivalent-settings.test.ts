@@ -329,3 +329,19 @@ describe("changes the revision when a killed run may already have applied the ed
     expect(keepsRevision(one)).toBe(false);
   });
 });
+
+// Conflict detection compares the settings of two steps even if validation has rejected one of them.
+test.each([...kinds])("%s compares invalid values without throwing", (_, { schema }) => {
+  const invalidValues: Readonly<Record<string, (text: string) => Plain>> = {
+    string: (text) => text,
+    list: (text) => [text],
+    set: (text) => [text],
+    map: (text) => ({ [text]: text }),
+  };
+  for (const [name, { type, equivalent }] of Object.entries(schema.attributes)) {
+    const create = invalidValues[type.kind];
+    if (equivalent === undefined || create === undefined) continue;
+    for (const text of ["", "rw", "[(", "-1"])
+      expect(() => equivalent(create(text), create("0644")), `${name} = "${text}"`).not.toThrow();
+  }
+});

@@ -94,7 +94,8 @@ export const fileMode = (defaultMode: string) =>
       isOctalMode(mode)
         ? ambiguousModeProblem(mode, show)
         : `must be octal permission bits such as "0644"${show(`, not "${mode}"`)}`,
-    equivalent: (a, b) => parseMode(a) === parseMode(b),
+    // Conflict detection also compares settings that failed validation.
+    equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
   });
 
 /**
