@@ -1,7 +1,6 @@
 /**
- * @module The public interface of the core, which implements the provider calls (validate, upgrade, read, plan, apply
- * and import) for all kinds. The embedded engine calls it in process, and OpenTofu and Terraform call it through
- * `provider/`.
+ * @module Exports the provider logic (validate, upgrade, read, plan, apply and import) for all resource types. Conn3x's
+ * built-in engine calls it directly, and OpenTofu and Terraform call it through the plugin server in `provider/`.
  */
 
 // The provider and the types of its calls.
@@ -29,7 +28,7 @@ export type { RealNames } from "../resources/framework/fact-query.ts";
 // State that several providers share in one run.
 export { createPlannedChanges } from "./plan/planned-changes.ts";
 
-// Helpers that engines use to interpret provider responses and stored objects.
+// Helpers for interpreting provider responses and resource state.
 export { hostChangedError } from "./apply/preflight-check.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
@@ -47,7 +46,8 @@ export { createConflictIndex, type ObjectConflictDetector } from "./objects/conf
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
-// Helpers for planning adoptions, removals of shared objects, and changes that delete data.
+// Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
+// data.
 export { memberNames } from "./members/track-list-items.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/object-claims.ts";

@@ -1,4 +1,6 @@
-/** @module Converts between the typed values that engines use and the plain objects that kinds use. */
+/**
+ * @module Converts between typed Terraform values and the plain JavaScript objects that resource implementations use.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import { memoize } from "../values/memoize.ts";

@@ -40,7 +40,7 @@ export interface ProviderContext {
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
   readonly objects: WrittenObjects;
-  /** The lock keys, usually file paths, of the objects that this run has updated or removed. */
+  /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
   readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
@@ -48,13 +48,16 @@ export interface ProviderContext {
   readonly hashes: SecretHasher;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
-  /** Generates a new revision of 16 hexadecimal characters. */
+  /**
+   * Generates a new value for a step's `revision` attribute, which triggers handlers when it changes. The value has 16
+   * hexadecimal characters.
+   */
   readonly generateRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
   readonly configured: { now: ProviderSettings };
 }
 
-/** The login settings from the provider configuration, and the sessions that were resolved with them. */
+/** The SSH connection settings from the provider configuration, and a cache of the sessions that use them. */
 export interface ProviderSettings extends ProviderLogins {
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
   readonly sessions: WeakMap<Value, Session>;
@@ -65,7 +68,10 @@ export const createProviderSettings = (
   circuitLogins: Value | undefined,
 ): ProviderSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
-/** An expected failure that ends the work on one instance. Its diagnostic is reported to the user unchanged. */
+/**
+ * An expected error that aborts the operation on a single resource instance. Its diagnostic is shown to the user
+ * unchanged.
+ */
 export class InstanceFailure extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(diagnostic.summary);
@@ -73,8 +79,8 @@ export class InstanceFailure extends Error {
 }
 
 /**
- * Returns the session for a resource's `ssh` block, combined with the provider's login settings.
- * @throws Failure if the login settings are incomplete or unknown
+ * Returns the SSH session for a resource, using its `ssh` block merged with the provider's defaults.
+ * @throws InstanceFailure if the connection settings are incomplete or unknown
  */
 export function getSession(context: ProviderContext, block: Value | undefined): Session {
   const { sessions } = context.configured.now;
@@ -105,7 +111,8 @@ function missingLoginFailure({ problem, unknown }: LoginProblem): InstanceFailur
 }
 
 /**
- * Converts a thrown value into a diagnostic. Any error other than a `InstanceFailureRecord` or `HostError` is reported as a defect.
+ * Converts a thrown value into a diagnostic. Anything other than an `InstanceFailure` or `HostError` is reported as an
+ * internal error.
  */
 export function toDiagnostic(error: unknown): Diagnostic {
   if (error instanceof InstanceFailure) return error.diagnostic;

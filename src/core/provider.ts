@@ -1,10 +1,8 @@
 /**
- * @module Defines the provider interface. The embedded engine calls it in process, and OpenTofu and Terraform call it
- * through `provider/`. The calls follow the semantics of the plugin protocol, so that all engines share one
- * implementation.
- *
- * Values carry no marks, because the protocol does not transmit them. Callers remove marks before a call and restore
- * them afterwards. `private` is opaque to callers, which store it with the instance and pass it back.
+ * @module Defines the provider interface, which mirrors the Terraform plugin protocol. Conn3x's built-in engine calls
+ * it directly, and OpenTofu and Terraform call it through `provider/`.
+ * As in the protocol, values do not carry sensitivity marks, so callers remove them before a call and restore them
+ * afterwards. Callers store the opaque `private` data with the instance and pass it back.
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -43,13 +41,14 @@ export interface DataSourceReadResponse {
 /** A request to refresh one instance from its host. */
 export interface ReadRequest {
   readonly type: string;
-  /** The stored object. It has the schema's type and is never null. */
+  /** The resource's value in the state. It conforms to the schema and is never null. */
   readonly current: Value;
   readonly private: Uint8Array;
   /** The configured `ssh` block, if it is known. It is used to log in instead of the stored block. */
   readonly login?: Value;
   /**
-   * The sensitive paths of `current` in addition to those in the schema. Only callers that track marks can supply them.
+   * The paths in `current` that are marked sensitive, beyond those declared in the schema. OpenTofu and Terraform do
+   * not send this information.
    */
   readonly sensitivePaths?: readonly Path[];
 }
@@ -64,7 +63,10 @@ export interface ReadResponse {
   readonly rebuilt?: boolean;
   /** Whether the object could not be read, so that `state` is the stored object. Defaults to false. */
   readonly unread?: true;
-  /** The canonical names of the object, if they differ from the stored names. */
+  /**
+   * The canonical names that the host reported, such as `/run/x` for `/var/run/x`, if they differ from the names in the
+   * state.
+   */
   readonly realNames?: RealNames;
   /** Readable descriptions of the drift, such as "The file has an extra key". They may quote sensitive settings. */
   readonly differences?: Differences;
@@ -83,17 +85,18 @@ export interface PlanRequest {
    */
   readonly priorPrivate: Uint8Array;
   /**
-   * Whether an earlier run was interrupted while it updated the object. The revision then changes even if the host is
-   * already up to date, so that dependents do not miss the change.
+   * Whether an earlier run was interrupted while updating this resource. If so, its `revision` attribute changes even
+   * if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
   /**
-   * The sorted list of referenced instances that this plan updates or replaces. It is absent if the caller cannot
+   * The dependencies of this resource that the plan updates or replaces, in sorted order. Omitted if the caller cannot
    * determine them.
    */
   readonly dependencies?: readonly DependencyChange[];
   /**
-   * The sensitive paths of `config` in addition to those in the schema. Only callers that track marks can supply them.
+   * The paths in `config` that are marked sensitive, beyond those declared in the schema. OpenTofu and Terraform do not
+   * send this information.
    */
   readonly sensitivePaths?: readonly Path[];
   /** The configured `ssh` block for a destroy, if it is known. See {@link ApplyRequest.login}. */
@@ -117,14 +120,17 @@ export interface PlanResponse {
   readonly decision: Decision;
   /** Whether the change was planned without reading the host because the host was unreachable. Defaults to false. */
   readonly unseen?: boolean;
-  /** The canonical names of the object, if the plan read the host and they differ from the planned names. */
+  /**
+   * The canonical names that the host reported during planning, such as `/run/x` for `/var/run/x`, if they differ from
+   * the planned names.
+   */
   readonly realNames?: RealNames;
 }
 
-/** A request to check whether the object of a planned create already exists. */
+/** A request to check whether an object that the plan creates already exists on the host. */
 export interface ExistingObjectRequest {
   readonly type: string;
-  /** The configured object that was planned. It must be wholly known. */
+  /** The configuration that the plan was based on. It must not contain unknown values. */
   readonly config: Value;
   /** The planned object from the plan response. */
   readonly planned: Value;
@@ -147,9 +153,9 @@ export interface ApplyRequest {
   /** The configured `ssh` block, if it is known. A delete uses it to log in instead of the stored block. */
   readonly login?: Value;
   /**
-   * Whether the object contains sensitive values beyond those that the schema declares. Output from the host may then
-   * contain those values, so it is omitted from diagnostics. Only callers that track marks can set this. Defaults to
-   * false.
+   * Whether the resource has values that are marked sensitive, beyond those declared in the schema. If so, command
+   * output is omitted from diagnostics because it could contain them. OpenTofu and Terraform do not send this
+   * information. Defaults to false.
    */
   readonly sensitive?: boolean;
   /**
@@ -158,8 +164,9 @@ export interface ApplyRequest {
    */
   readonly sensitivePaths?: readonly Path[];
   /**
-   * The changes that caused an update, with all values now known. Changes that were unknown during planning are always
-   * included. If this is absent, the provider computes the edits again and assumes no dependencies.
+   * The attribute and dependency changes that caused this update, with their final values. Attributes that were unknown
+   * at plan time are always included. If omitted, the provider recomputes the attribute changes and assumes that no
+   * dependency changed.
    */
   readonly update?: {
     readonly changes: readonly PropertyChange[];
@@ -168,8 +175,8 @@ export interface ApplyRequest {
     readonly sensitivePaths: readonly Path[];
   };
   /**
-   * The private state of a replaced instance whose object was left on the host for this create to take over. It tells
-   * the new instance whether Conn3x originally created the object.
+   * The private state of the instance being replaced, if its object was left on the host for the new instance to adopt.
+   * It records whether Conn3x originally created the object.
    */
   readonly inheritedPrivate?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
@@ -185,8 +192,8 @@ export interface ApplyRequest {
    */
   readonly onBegin?: (plannedPrivate: Uint8Array) => void;
   /**
-   * Whether the caller has already run the preflight check (rule P5). If not, the provider runs it for each instance until
-   * the first write to the host. Defaults to false.
+   * Whether the caller has already verified that the host has not changed since the plan (rule P5). If not, the
+   * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.
    */
   readonly checked?: boolean;
   /**
@@ -194,7 +201,8 @@ export interface ApplyRequest {
    */
   readonly onWatching?: () => void;
   /**
-   * The private data from the plan. With an external engine, it comes from the second plan that runs during the apply.
+   * The private state from the plan. With OpenTofu or Terraform, it comes from the re-plan that they run during the
+   * apply.
    */
   readonly plannedPrivate: Uint8Array;
 }
@@ -210,13 +218,13 @@ export interface ApplyResponse {
   readonly diagnostics: readonly Diagnostic[];
   /** Whether a delete left the object on the host. Defaults to false. */
   readonly kept?: boolean;
-  /** Whether the guards of a command step reported that it did not need to run. Defaults to false. */
+  /** Whether a command was skipped because of its `unless` or `only_if` condition. Defaults to false. */
   readonly idle?: true;
 }
 
 /**
- * The calls that apply adjacent creates and updates on one host in a few round trips. The plugin protocol has no
- * equivalent.
+ * Methods that apply several consecutive steps on one host together, to save SSH round trips. The Terraform plugin
+ * protocol has no equivalent.
  */
 export interface StepBatchCalls {
   /**
@@ -225,9 +233,9 @@ export interface StepBatchCalls {
    */
   familyOf(type: string, planned: Value): string | undefined;
   /**
-   * Applies as many requests from the start of the list as can be batched, which may be none. Stops at the first
-   * failure.
-   * @param requests requests of one family, in order, all with `checked` set
+   * Applies requests from the start of the list, up to the first that cannot be batched or that fails. It is possible
+   * that no request is applied.
+   * @param requests the requests in order. All must be in the same batch group (see `familyOf`) and have `checked` set.
    */
   apply(requests: readonly ApplyRequest[], listener: StepBatchListener): Promise<void>;
 }
@@ -251,7 +259,10 @@ export interface ImportedInstance {
   readonly private: Uint8Array;
 }
 
-/** Whether the object of a planned create already exists, and a hash of the names that the create would remove. */
+/**
+ * Reports whether the object to be created already exists on the host, along with a hash of the names of anything that
+ * the apply would remove.
+ */
 export type ExistingObjectResponse = Pick<Decision, "found" | "removing">;
 
 /**
@@ -289,16 +300,16 @@ export interface Provider {
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;
   /**
-   * Repeats the plan's read of the host to check whether the object of a planned create exists now (rule P5). An object that
-   * cannot be read counts as missing.
+   * Reads the host again before the apply, to check whether an object that the plan creates already exists (rule P5).
+   * An unreadable object counts as missing.
    */
   findExistingObject(request: ExistingObjectRequest): Promise<ExistingObjectResponse>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
-  /** The calls for step batches. If they are absent, each instance is applied separately. */
+  /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
   readonly stepBatches?: StepBatchCalls;
   /**
    * Imports the existing object that an import ID identifies.
-   * @param login the `ssh` block of the target instance, without marks, if it is known to the engine
+   * @param login the `ssh` block of the target resource, if known, with sensitivity marks removed
    */
   importResource(
     type: string,

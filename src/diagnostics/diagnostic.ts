@@ -35,7 +35,7 @@ export interface Diagnostic {
   readonly shortReason?: string;
   /** The location of the problem in the configuration. */
   readonly range?: SourceRange;
-  /** The path of the affected resource attribute, if a resource kind reported the diagnostic. */
+  /** The path of the affected attribute, if the diagnostic is about a resource's settings. */
   readonly attribute?: Path;
   /** The address of the resource instance, such as `conn3x_file.web__config["web1"]`. */
   readonly address?: string;
@@ -44,7 +44,7 @@ export interface Diagnostic {
    * output.
    */
   readonly stepName?: string;
-  /** The name of the affected host in its circuit. */
+  /** The name of the affected host, such as `web1`. */
   readonly host?: string;
   /** The exception that caused an internal error. It is used for the stack trace and never appears in a message. */
   readonly cause?: unknown;

@@ -1,6 +1,6 @@
 /**
- * @module Resolves the login for a host. This is the only module that merges a resource's `ssh` block with the provider
- * configuration.
+ * @module Resolves the SSH connection settings for a host. This is the only module that merges a resource's `ssh` block
+ * with the provider configuration.
  */
 
 import {
@@ -12,7 +12,7 @@ import {
 import { type Login, resolveLogin } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 
-/** The login settings in the provider configuration. */
+/** The SSH connection settings in the provider configuration. */
 export interface ProviderLogins {
   /**
    * The provider's `ssh` block, which holds the defaults for all resources. It is undefined until the provider is
@@ -24,8 +24,8 @@ export interface ProviderLogins {
 }
 
 /**
- * Returns the login for a resource, or the reason why no login can be resolved.
- * @param block the resource's `ssh` block, or undefined or null if it has none
+ * Returns the SSH connection settings for a resource, or the reason why they cannot be resolved.
+ * @param block the resource's `ssh` block, or undefined or null if it is omitted
  */
 export function resolveConfiguredLogin(
   { sshDefaults, circuitLogins }: ProviderLogins,
@@ -39,7 +39,10 @@ export function resolveConfiguredLogin(
   return refusalAdvice === undefined ? login : { ...login, refusalAdvice };
 }
 
-/** Merges `ssh` blocks into a login. Later blocks override earlier ones, as described for {@link mergeLoginSettings}. */
+/**
+ * Merges `ssh` blocks into one set of connection settings. Later blocks override earlier ones. See
+ * {@link mergeLoginSettings}.
+ */
 export function loginFromBlocks(...blocks: readonly (Value | undefined)[]): Login | LoginProblem {
   const settings = mergeLoginSettings(...blocks);
   return "problem" in settings ? settings : resolveLogin(settings);

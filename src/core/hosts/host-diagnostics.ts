@@ -86,7 +86,7 @@ const joinSentences = (...parts: readonly string[]): string =>
 
 export const isNotPermitted = (message: string): boolean => message.includes("Operation not permitted");
 
-/** The advice about immutable files. It is needed because the system's error message gives no reason. See chattr(1). */
+/** A hint for "Operation not permitted" errors, which do not mention that the file may be immutable. See chattr(1). */
 export const immutableFileAdvice =
   "If the effective user is root, the file or its directory may be immutable or append-only. Check with lsattr, and clear the attribute with chattr -i or chattr -a.";
 
@@ -95,8 +95,8 @@ export interface OperationFailure {
   /** The purpose of the operation as a verb phrase, such as `restart the service web`. */
   readonly purpose: string;
   /**
-   * The name of a user's command as a noun phrase, such as `the command`. If it is set, the message uses it instead of
-   * the purpose.
+   * How the error message refers to a user-supplied command, such as `the command`. If set, it replaces `purpose` in
+   * the message.
    */
   readonly subject?: string | undefined;
   /** Whether the command started. It is false if the preparation failed, and defaults to true. */
@@ -118,7 +118,7 @@ export function operationError(failure: OperationFailure): Diagnostic {
     ...advice,
   ];
   const error = errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
-  // A path in the purpose may contain a line break, which does not fit into a table.
+  // `shortReason` is shown in a table cell, so omit it if the text contains a line break, for example from a file name.
   return purpose.includes("\n") ? error : { ...error, shortReason };
 }
 
@@ -144,8 +144,8 @@ const isPermissionError = ({ severity, detail, failureCause }: Diagnostic): bool
   severity === "error" && (permissionDeniedPattern.test(detail) || failureCause === "search-denied");
 
 /**
- * Appends a hint to enable `become` to "permission denied" errors, if the login does not already use privilege
- * escalation.
+ * Adds a hint to set `become = true` to "permission denied" errors, unless the connection already uses `become` or logs
+ * in as root.
  */
 export function withBecomeAdvice(
   logins: ProviderLogins,

@@ -63,7 +63,10 @@ export const hiddenFileContents: RequestLogOptions = { output: () => "(file cont
 export const logOptions = (isQuiet: boolean, purpose: string): RequestLogOptions =>
   isQuiet ? { ...hiddenFromLog, purpose } : { purpose };
 
-/** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */
+/**
+ * Tests the SSH connection and returns true if the host is unreachable. Authentication and host key errors do not count
+ * as unreachable.
+ */
 export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {
   try {
     await sessions.session(login).query(raw(":"), { purpose: "check whether the host is reachable" });

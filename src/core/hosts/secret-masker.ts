@@ -1,6 +1,6 @@
 /**
- * @module Collects the secrets in requests (values at sensitive paths) and masks them in logs and diagnostics. Diagnostics may
- * quote a program's output, and engines print them unchanged.
+ * @module Collects sensitive values from provider requests and masks them in logs and diagnostics. Diagnostics may
+ * quote a program's output, which OpenTofu and Terraform would print unmasked.
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
@@ -59,7 +59,7 @@ export function createSecretMasker(
       const values = paths
         .map((path) => getPath(object, path))
         .filter((value): value is Value => value !== undefined && value.data !== null);
-      // A login that exists only in the state was not evaluated in this run, so its secrets are not registered yet.
+      // SSH settings that exist only in the state were not evaluated in this run, so register their secrets here.
       const login = paths.flatMap((path) =>
         isWithinPath(path, loginPath) ? (getPath(object, path) ?? []) : [],
       );

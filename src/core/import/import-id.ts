@@ -14,9 +14,9 @@ export interface ImportTarget {
   readonly identity: string;
 }
 
-/** A host that is identified by its circuit and its name in that circuit. */
+/** A reference to a host by name, as in the import ID `CIRCUIT/HOST:IDENTITY`. */
 export interface CircuitHostReference {
-  /** The name of the circuit, optionally prefixed with the address of its module. */
+  /** The name of the `circuit` block that lists the host, optionally prefixed with a module address. */
   readonly circuit: string;
   readonly host: string;
 }

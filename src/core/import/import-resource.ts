@@ -93,8 +93,8 @@ async function importOne(
 }
 
 /**
- * Returns a sentence that describes a kind's import ID. Errors include it because the `id` in the state is not always a
- * valid import ID.
+ * Returns a sentence that describes the import ID format of a resource type. Error messages include it because the `id`
+ * in the state is not always a valid import ID.
  */
 function describeIdFormat({
   name,
@@ -106,9 +106,9 @@ function describeIdFormat({
 }
 
 /**
- * Resolves an import ID to the identity of an object and the `ssh` block for its host.
- * @param form a sentence that describes the kind's import ID, for use in errors
- * @throws Failure if the ID is malformed, contains a password or names an unknown host
+ * Parses an import ID into the path or name of the object and the `ssh` block for its host.
+ * @param form a sentence that describes the expected ID format, for use in errors
+ * @throws InstanceFailure if the ID is malformed, contains a password or names an unknown host
  */
 function resolveImportTarget(
   context: ProviderContext,
@@ -142,8 +142,8 @@ function resolveImportTarget(
 }
 
 /**
- * Returns an `ssh` block that refers to a host's entry in `circuit_logins`. Throws a `InstanceFailureRecord` unless that entry has an
- * address.
+ * Returns an `ssh` block that refers to a host's entry in the provider's `circuit_logins` setting. Throws an
+ * `InstanceFailure` if the entry is missing or does not have an address.
  */
 function loginForCircuitHost({ configured }: ProviderContext, circuit: string, host: string): Value {
   const login = `${circuit}/${host}`;
@@ -160,8 +160,8 @@ function loginForCircuitHost({ configured }: ProviderContext, circuit: string, h
 }
 
 /**
- * Returns the `ssh` block for an SSH import ID. If the configured login has the same address, it supplies the settings
- * that the ID omits.
+ * Builds the `ssh` block for an `ssh://` import ID. Settings that the ID omits are taken from the configured `ssh`
+ * block if its address matches.
  */
 function mergeImportLogin(target: PlainObject, configured: Value | undefined): Value {
   const named = fromPlain(target, schemaType(sshBlock));

@@ -62,15 +62,15 @@ const ownerName = (prior: Value, members: readonly string[]): string =>
   isNull(prior) ? `new ${members.join()}` : String(plainObject(prior).revision);
 
 /**
- * Returns the list items that Conn3x added. If the private state has no per-item record, either all items or no items
- * count as added, depending on `existedBefore`.
+ * Returns the list items, such as SSH keys, that Conn3x added to the host. If the private state does not track
+ * individual items, all of them count as added only if Conn3x created the whole object.
  */
 const addedMembers = (members: readonly string[], { added, existedBefore }: PrivateData): readonly string[] =>
   added ?? (existedBefore === false ? members : []);
 
 /**
- * Notes that this process performs the refresh, which means that it will also see the plan of every instance on the
- * host.
+ * Records that this process ran the refresh. It will then also plan every resource on the host, so it knows all
+ * declared list items, such as SSH keys.
  */
 export function recordRefresh(scope: ListItemScope): void {
   if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
@@ -116,8 +116,8 @@ export function withoutSharedMembers(scope: ListItemScope, prior: PlainObject): 
 }
 
 /**
- * Lets the resource type adjust its facts for the list items that other steps declare, so that those items are not
- * deleted. See `Members.withDeclared`.
+ * Adjusts the data read from the host so that list items, such as SSH keys, are not deleted while another step still
+ * declares them. See `Members.withDeclared`.
  */
 export function withDeclaredMembers(
   scope: ListItemScope,
@@ -131,8 +131,8 @@ export function withDeclaredMembers(
 }
 
 /**
- * Narrows the prior state to the list items that a destroy may delete. Items that existed before Conn3x are only
- * included with `on_remove = "delete"`.
+ * Filters the prior state down to the list items, such as SSH keys, that a destroy may delete. Items that Conn3x did
+ * not add are only deleted with `on_remove = "delete"`.
  */
 export function withRemovableMembers(
   scope: ListItemScope,
@@ -150,7 +150,7 @@ export function withRemovableMembers(
   return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
 }
 
-/** Unregisters the list items of a destroyed instance. */
+/** Stops tracking the list items, such as SSH keys, of a destroyed resource instance. */
 export function recordRemovedMembers(scope: ListItemScope, prior: PlainObject): void {
   if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }

@@ -1,6 +1,6 @@
 /**
- * @module Prevents an apply from creating an object that the plan was going to adopt. An empty database in place of the
- * existing one would hide the loss of its data.
+ * @module Fails the apply if the plan adopts an existing object, such as a database, that has since disappeared.
+ * Silently creating an empty replacement would hide the data loss.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getJumpPathKey } from "../../host/login/index.ts";
@@ -36,13 +36,12 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
 }
 
 /**
- * Verifies that an object that the plan was going to adopt still exists. Resource types without `on_remove`, such as
- * `command`, are skipped because they have nothing to adopt.
- *
- * @throws Failure if the object is missing
+ * Verifies at apply time that the existing object that the plan adopts is still on the host. Resource types without
+ * `on_remove`, such as `command`, are skipped because they have nothing to adopt.
+ * @throws InstanceFailure if the object is missing
  */
 export function assertAdoptable(kind: AnyStepKind, desired: PlainObject, found: ReadResult<unknown>): void {
-  // The kind itself reports an object that cannot be read.
+  // Read failures are reported by the resource implementation, so they are ignored here.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   const exists =
     found.state === "present" &&

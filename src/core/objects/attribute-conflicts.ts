@@ -1,4 +1,4 @@
-/** @module Detects instances of different kinds that set different modes or owners for the same path. */
+/** @module Detects resources of different types that set conflicting modes or owners on the same path. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -15,7 +15,7 @@ export function findAttributeConflicts(claims: readonly PathRequirement[]): read
   const adjusters = claims.filter(({ adjusts }) => adjusts !== undefined);
   if (adjusters.length === 0) return [];
   const pathOnHost = ({ path, host }: PathRequirement) => `${path} ${host}`;
-  // A kind's mode and owner apply only to its `path` setting, not to any other paths that it manages.
+  // A resource's mode and owner apply only to its `path` setting, not to any other paths that it manages.
   const creators = groupBy(
     claims.filter(({ adjusts, setting }) => adjusts === undefined && setting === "path"),
     pathOnHost,

@@ -1,6 +1,6 @@
 /**
- * @module An index of the host objects that instances manage. A new instance is compared only with earlier ones for the same
- * object, which keeps the search for conflicts linear.
+ * @module Indexes resources by the file, package or other object that they manage. Each resource is compared only with
+ * others that manage the same object, so conflict detection takes linear time.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -27,7 +27,7 @@ export interface ObjectConflictDetector {
 
 interface ConflictDetectorEntry {
   readonly instance: PlannedInstance;
-  /** A key that is equal for equal configurations. */
+  /** The serialized configuration, used to recognize an instance that is planned more than once. */
   readonly config: string;
 }
 
@@ -69,12 +69,15 @@ function indexKeys(instance: PlannedInstance): {
   };
 }
 
-/** The maximum length of a string that the index stores. Longer strings are compared through their hash attributes. */
+/**
+ * The maximum length of a string that is kept for conflict detection. Longer values, such as file contents, are
+ * compared by hash instead.
+ */
 const maxStoredStringLength = 16 * 1024;
 
 /**
- * Creates a function that reduces the memory use of an object, because the index holds thousands of them. It shares
- * equal logins and nulls, and drops long strings.
+ * Creates a function that shrinks planned values, because conflict detection keeps thousands of them in memory. It
+ * deduplicates `ssh` blocks and nulls, and drops long strings.
  */
 function createObjectCompactor(): (object: Value) => Value {
   const logins = new Map<string, Value>();

@@ -1,6 +1,6 @@
 /**
- * @module Describes the data that a planned change deletes, from the `dataLoss` declaration of its kind. Plans of all engines
- * and the provider's warnings use the same text.
+ * @module Builds the warning text for planned changes that delete data, such as dropping a database. The text comes
+ * from the resource type's `dataLoss` declaration.
  */
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";

@@ -26,16 +26,16 @@ export interface ManagedObject extends InstanceObjectIdentity {
    * The address of the instance or, if the address is unknown, any string that distinguishes it from other instances.
    */
   readonly address: string;
-  /** The host's name in its circuit. */
+  /** The host's name in the `hosts` setting of the `circuit` block. */
   readonly host?: string | undefined;
 }
 
-/** The reason why a removed object stays on its host. */
+/** The reason why an object, such as a file, is left on the host although its resource is destroyed. */
 export interface ObjectRetentionReason {
   /**
-   * The address of the instance that still manages the object or something inside it. It can be the removed instance's
-   * own address during a replacement: either the new object is created first, or it is the same data under another
-   * name.
+   * The address of the resource instance that still manages the object or something inside it. In a replacement, this
+   * can be the destroyed instance's own address, either because of `create_before_destroy` or because the new name
+   * refers to the same data.
    */
   readonly retainedBy: string;
   readonly keeps: Extract<KeepOnHostReason, "shared" | "same_object" | "managed_contents">;
@@ -126,8 +126,8 @@ function findPresumedHolder(
 }
 
 /**
- * Checks whether a replacement merely switches to another name for the same data, which must then be kept. If the ID is
- * unchanged, as with `-replace`, the deletion is intentional.
+ * Checks whether a replacement only refers to the same data by a different name, in which case the data must not be
+ * deleted. If the ID is unchanged, as with `-replace`, the deletion is intentional.
  */
 export const isAliasOnlyChange = (old: ManagedObject, replacement: ManagedObject): boolean =>
   !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
@@ -174,7 +174,10 @@ function removedKeys(object: ManagedObject): readonly string[] {
   ];
 }
 
-/** Returns the keys of the object itself, without the keys of its parent directories. */
+/**
+ * Returns the lookup keys that identify a managed object, such as a file, excluding the keys for its parent
+ * directories.
+ */
 const objectKeys = (object: ManagedObject): readonly string[] => [
   ...identityKeys(object),
   ...pathClaims(object).flatMap(fileKeys),
@@ -239,7 +242,9 @@ function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
   });
 }
 
-/** Returns the configuration with the `id` that a plan would give it; undefined if that is unknown or `when` is false. */
+/**
+ * Returns the configuration with its `id` filled in. Returns undefined if the ID is not known yet or `when` is false.
+ */
 export function configuredWithId(type: string, config: Value): Value | undefined {
   const id = kinds.get(type)?.id;
   const fields = getFields(config)!;

@@ -24,7 +24,7 @@ import {
   type PlannedInstance,
 } from "./planned-instance.ts";
 
-/** The type, planned value and canonical names that identify an instance's object. */
+/** The fields of a resource instance that determine which file, package or other object it manages. */
 export type InstanceObjectIdentity = Pick<PlannedInstance, "type" | "planned" | "realNames">;
 
 /** The name of one host object that an instance manages. */
@@ -83,8 +83,8 @@ export function possibleIdentities({ type, planned, realNames }: InstanceObjectI
 }
 
 /**
- * Checks whether each host has exactly one object of a kind, such as its hostname or time zone. Such a kind has no
- * identifying settings.
+ * Checks whether a resource type manages something that exists exactly once per host, such as the hostname or time
+ * zone.
  */
 const isSingleton = ({ attributes }: ResourceSchema): boolean =>
   attributes.id?.reveals?.length === 0 &&
@@ -100,8 +100,8 @@ const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
   );
 
 /**
- * Returns an ID with the object's name replaced by its canonical name. The name is the whole ID or a prefix, such as
- * the file path in the ID of a line.
+ * Replaces the name in a resource ID with its canonical form, such as `/run/x` for `/var/run/x`. The name is either the
+ * whole ID or the part before a colon.
  */
 export function canonicalId(id: string, realNames: RealNames | undefined): string {
   if (realNames === undefined) return id;
@@ -195,7 +195,10 @@ interface ObjectConflict {
 /** The maximum number of instances that a message lists by name. Further instances are only counted. */
 const maxListedInstances = 2;
 
-/** Returns the name of the first observable setting for which two instances require different values. */
+/**
+ * Returns the name of the first setting on which two instances conflict. Only settings that can be read back from the
+ * host are compared.
+ */
 function findConflictingSetting(a: PlannedInstance, b: PlannedInstance): string | undefined {
   const { schema } = a.type;
   const names = nameListSettings(schema);
@@ -205,8 +208,8 @@ function findConflictingSetting(a: PlannedInstance, b: PlannedInstance): string 
 }
 
 /**
- * Checks whether two instances enforce different values for a setting, using the comparison rules of the first
- * instance's kind.
+ * Checks whether two instances require different values for a setting. The values are compared using the first
+ * instance's schema.
  */
 export function hasConflictingValues(a: PlannedInstance, b: PlannedInstance, name: string): boolean {
   const [one, other] = [wantedValue(a, name), wantedValue(b, name)];
@@ -216,7 +219,7 @@ export function hasConflictingValues(a: PlannedInstance, b: PlannedInstance, nam
 }
 
 /**
- * Returns the value that an instance enforces for a setting, or undefined if it enforces no value or the value is
+ * Returns the value that an instance requires for a setting, or undefined if the setting is unmanaged or its value is
  * unknown.
  */
 function wantedValue(

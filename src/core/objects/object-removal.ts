@@ -10,7 +10,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
-/** The planned change of one resource instance, in a form that all engines and the provider share. */
+/** The planned change to one resource instance, with its values before and after. */
 export interface ObjectChange {
   /** The resource type, such as `conn3x_file`. */
   readonly type: string;
@@ -53,15 +53,15 @@ export function keepObject(
 }
 
 /**
- * Returns why an object stays on its host when its instance is removed, or undefined if it is deleted. By default, an object that
- * existed before Conn3x is kept.
+ * Returns the reason for leaving an object on the host when its resource is destroyed, or undefined if it should be
+ * deleted. By default, objects that Conn3x did not create are left in place.
  */
 export function getKeepReason(
   kind: AnyStepKind,
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
 ): KeepOnHostReason | undefined {
-  // Kinds without `on_remove`, such as commands and facts, have no object to delete.
+  // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (prior.on_remove === "delete") return undefined;

@@ -1,6 +1,6 @@
 /**
- * @module Reports incompatible objects at one path of a host, such as a file and a directory, or a link and a file that does
- * not follow links. A step that edits a file may share its path with the step that writes it.
+ * @module Detects steps that conflict over the same path on a host, for example if one creates a file and another
+ * creates a directory. One step may edit a file that another step creates.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -30,7 +30,7 @@ export interface PathRequirement extends Occupant {
   readonly setting: string;
   /** The address and port of the host, for use in messages. */
   readonly endpoint: SshEndpoint;
-  /** A key that identifies the host by its endpoint and jump path. */
+  /** A key that identifies the host by its address, port and jump hosts. */
   readonly host: string;
   readonly instance: PlannedInstance;
 }
@@ -104,7 +104,10 @@ function overwrittenEditError(writer: PathRequirement, editor: PathRequirement):
   );
 }
 
-/** Formats the path of a claim for a message, and adds the other claim's path if it is spelled differently. */
+/**
+ * Formats a path for a conflict error. If the other step refers to the same file by a different path, both paths are
+ * shown.
+ */
 export const describePath = ({ written }: PathRequirement, other: PathRequirement): string =>
   written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
@@ -117,7 +120,7 @@ export function knownSetting(planned: Value, name: string): Plain | undefined {
 interface PathSetting {
   readonly setting: string;
   readonly occupies: Occupies;
-  /** Returns the path, or a value that is not a string if the path is unset or unknown. */
+  /** Returns the path that the setting specifies. The result is not a string if the path is unset or unknown. */
   readonly pathOf: (known: Parameters<Occupies>[0]) => Plain | undefined;
 }
 

@@ -14,15 +14,15 @@ import { isNull, type Value } from "../../values/value.ts";
 /** The information about a planned instance that is needed to detect conflicts with other instances. */
 export interface PlannedInstance {
   readonly type: { readonly name: string; readonly schema: ResourceSchema };
-  /** The planned object, without marks. */
+  /** The planned value of the resource, with sensitivity marks removed. */
   readonly planned: Value;
   /** The sensitive paths of the planned object. */
   readonly marks: readonly MarkedPath[];
   /** The address of the instance, or another name for use in messages if the address is unknown. */
   readonly subject: StepIdentity;
   /**
-   * The resource's location in the configuration, and the addresses of all resources that are applied before it.
-   * Undefined if only the object is known.
+   * The resource's source location, and the addresses of all resources that are applied before it. Undefined if the
+   * configuration files are not available.
    */
   readonly loaded?:
     | {
@@ -33,16 +33,20 @@ export interface PlannedInstance {
   /** The planned action, or undefined if the instance has not been planned yet. */
   readonly decision?: { readonly action: string };
   /**
-   * The canonical names of the object, if the host was read and reported names that differ from the configured ones.
+   * The canonical names that the host reported, such as `/run/x` for `/var/run/x`. Only set if they differ from the
+   * configured names.
    */
   readonly realNames?: RealNames;
-  /** The result of {@link enforcedSettings}. By default, all values of the planned object count as configured. */
+  /**
+   * The names of the settings that an apply enforces, from {@link enforcedSettings}. If omitted, they are derived from
+   * the planned value.
+   */
   readonly wanted?: ReadonlySet<string>;
 }
 
 /**
- * A cache that shares equal sets of setting names. There may be thousands of instances, but each kind has only a few
- * combinations.
+ * Deduplicates sets of setting names to save memory. There may be thousands of instances, but each resource type has
+ * only a few distinct sets.
  */
 const settingSetCache = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
 

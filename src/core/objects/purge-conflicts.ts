@@ -1,7 +1,7 @@
 /**
  * @module Reports an error if a directory's `purge` or `recurse` option would affect a path that another resource
- * manages. The compiler automatically exempts paths from the same configuration's circuits, but it cannot see those of
- * modules and plain resources.
+ * manages. Paths managed by steps in the same configuration are excluded automatically, but paths managed by modules or
+ * `resource` blocks are not.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -33,8 +33,8 @@ export const traversesDirectory = ({ type, planned }: PlannedInstance): boolean 
   (["purge", "recurse"] as const).some((name) => knownSetting(planned, name) === true);
 
 /**
- * Returns one error for each directory whose purge or recursion would affect a managed path. The error names the first
- * such path.
+ * Returns an error for each directory whose `purge` or `recurse` option would affect a path that another resource
+ * manages. Only the first affected path is named.
  */
 export function findPurgeConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
   const purged = claims.flatMap(getTraversedDirectories);
@@ -73,7 +73,7 @@ function getTraversedDirectories(claim: PathRequirement): readonly RecursivelyMa
   if (by === undefined) return [];
   const setting = "exclude" in type.schema.attributes ? "exclude" : "keep";
   const [managed, keep] = ["managed", setting].map((name) => knownSetting(planned, name));
-  // If either list is only known after apply, it may still exempt the path, so report no conflict.
+  // If a list of excluded paths is only known after apply, it might cover the path, so do not report a conflict.
   if (managed === undefined || keep === undefined) return [];
   const isKept = createKeepMatcher(
     claim.written,

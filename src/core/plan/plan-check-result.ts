@@ -1,4 +1,7 @@
-/** @module Defines the result of a plan check, and helpers that the checks for changes and removals share. */
+/**
+ * @module Defines the result of checking a planned change against the host, and helpers shared by the create, update
+ * and destroy checks.
+ */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -10,10 +13,10 @@ import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
-/** The information that a plan check has read from a host. */
+/** The result of checking a planned change against the host at plan time. */
 export interface PlanCheckResult {
   readonly diagnostics: readonly Diagnostic[];
-  /** Whether the object of a create already exists, or undefined if that is unknown. */
+  /** Whether the object to be created already exists on the host, or undefined if that is unknown. */
   readonly existedBefore?: boolean;
   readonly found?: NonNullable<Decision["found"]>;
   readonly existing?: NonNullable<Decision["existing"]>;
@@ -23,17 +26,17 @@ export interface PlanCheckResult {
   readonly planned?: Value;
   /** The side effects that the change has on other objects. */
   readonly besides?: SideEffects;
-  /** The kind's facts about the planned object; absent if it was not read. */
+  /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;
   /** Whether the host was unreachable. */
   readonly unseen?: boolean;
-  /** The canonical names that the host reported for the object. See {@link ReadResult}. */
+  /** The canonical names that the host reported, such as `/run/x` for `/var/run/x`. See {@link ReadResult}. */
   readonly realNames?: RealNames;
 }
 
 export const emptyCheckResult: PlanCheckResult = { diagnostics: [] };
 
-/** Returns the side effects of a change, as the kind derives them from the facts. */
+/** Returns the side effects of a planned change, such as dependent packages that would also be removed. */
 export function getSideEffects(
   kind: AnyStepKind,
   found: ReadResult<unknown>,
@@ -67,8 +70,7 @@ export function getRunContext(
 }
 
 /**
- * Runs a plan check that reads another kind's object, such as the service that a handler restarts.
- *
+ * Runs a plan-time check on a related object, such as the service that a handler restarts.
  * @throws HostError if the host cannot be queried
  */
 export async function checkRelatedObject(

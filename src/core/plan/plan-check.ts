@@ -50,7 +50,7 @@ import {
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
 export interface PlanCheckInput extends PlanDecisionResult {
-  /** The configured object in the plan's request. */
+  /** The resource's configuration, as passed in the plan request. */
   readonly config: Value;
   readonly local: LocalFiles;
   readonly prior: Value;
@@ -143,8 +143,8 @@ export async function checkPlan(
 }
 
 /**
- * Checks whether an instance starts to manage an object: the instance is new, its `when` was false, or its identity has
- * changed.
+ * Checks whether this change starts managing a new object on the host. That is the case if the resource is new, its
+ * `when` condition was previously false, or its ID has changed.
  */
 const isNewObject = (
   action: PlanDecisionResult["decision"]["action"],
@@ -169,7 +169,7 @@ async function checkAction(
   }
 }
 
-/** Reads the host again before an apply to determine whether the object of a planned create exists. */
+/** Reads the host again just before the apply, to check whether an object that the plan creates already exists. */
 export async function findExistingObject(
   context: ProviderContext,
   kind: Kind,
@@ -231,13 +231,13 @@ const readNeed = (
     "plan_check",
   );
 
-/** Checks whether a kind has any attribute that can be observed on a host. */
+/** Checks whether a resource type has any attribute that can be read back from the host. */
 const readsHost = (kind: AnyStepKind): boolean =>
   Object.values(kind.schema.attributes).some(({ observed }) => observed);
 
 /**
- * Returns the planned object with its unknown attributes set to the kind's predictions. Volatile attributes stay
- * unknown.
+ * Fills in unknown attributes of a planned resource with values predicted from the host's current state. Attributes
+ * marked `volatile` stay "known after apply".
  */
 function withPredictedValues(kind: AnyStepKind, planned: Value, wanted: PlainObject): Value {
   const object = plainObject(planned);
@@ -250,7 +250,10 @@ function withPredictedValues(kind: AnyStepKind, planned: Value, wanted: PlainObj
 const hashNames = (names: readonly string[]): string =>
   createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
 
-/** Determines whether the object of a planned create already exists and, if so, whether it is in the desired state. */
+/**
+ * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired
+ * state.
+ */
 function describeExistingObject(
   kind: AnyStepKind,
   config: Value,
@@ -294,8 +297,8 @@ function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject
 }
 
 /**
- * Returns the session for a planned object, undefined if the login is still unknown, or a result with an error if the
- * login is invalid.
+ * Returns the SSH session for a planned resource. Returns undefined if the connection settings are not known yet, or an
+ * error result if they are invalid.
  */
 function tryGetSession(context: ProviderContext, planned: Value): Session | PlanCheckResult | undefined {
   try {

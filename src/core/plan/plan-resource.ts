@@ -55,7 +55,8 @@ export async function planResource(context: ProviderContext, request: PlanReques
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
     const besides = [removalResult?.besides, checkResult.besides].flatMap(visibleSideEffects);
-    // An untrusted checkout could name any file, such as /etc/shadow, to see its diff.
+    // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
+    // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
     return {
       planned: checkResult.planned ?? planned,
@@ -118,7 +119,8 @@ function applyDeletesData(
 }
 
 /**
- * Records in the private data which side-effect removals this plan displays, replacing the list from any earlier plan.
+ * Saves the side-effect removals that the plan shows, such as dependent packages, in the private state. Any list from
+ * an earlier plan is replaced.
  */
 function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
   if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
@@ -183,9 +185,8 @@ async function decideChange(
 }
 
 /**
- * Plans the `id` of an object, then runs the kind's own planning logic.
- * The `id` identifies the object on its host, and is known as soon as the identifying settings are known. If one of
- * those settings is externally managed, the prior `id` is preserved.
+ * Plans the `id` attribute, then runs the resource type's own planning logic. The `id` is known as soon as the settings
+ * that it is built from are known. If changes to one of those settings are ignored, the prior `id` is kept.
  */
 export function planWithId(
   kind: Kind,

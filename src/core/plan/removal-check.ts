@@ -1,5 +1,6 @@
 /**
- * @module Runs the plan checks for a removal, so that the plan can show which other objects would be removed with it.
+ * @module Checks a planned destroy against the host, so that the plan can show anything else that would be removed,
+ * such as dependent packages.
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";

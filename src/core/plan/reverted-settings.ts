@@ -16,10 +16,11 @@ import { validateResource } from "../validate/validate.ts";
 import { planWithId } from "./plan-resource.ts";
 
 /**
- * Returns the names of the attributes that a plan would revert, including those whose drift only causes a warning.
- * @param objects the objects without marks, where `prior` is the refreshed object
- * @param substituted the settings whose value in `config` was taken from the host by `ignore_changes`. They are
- *   included if the plan treats them as edited.
+ * Returns the names of the drifted attributes that a plan would revert. Attributes whose drift only causes a warning
+ * are included.
+ * @param objects the resource's values with sensitivity marks removed. `prior` is the refreshed state.
+ * @param substituted the settings whose value in `config` came from the host because of `ignore_changes`. They are
+ *   included if the plan treats them as configuration changes.
  * @returns undefined if the instance cannot be planned
  */
 export async function findRevertedSettings(

@@ -7,7 +7,7 @@ import { type ReadResult, withRealNames } from "../../resources/framework/fact-q
 import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
-/** The canonical object names that each host has reported. */
+/** A per-host cache of canonical names, such as `/run/x` for `/var/run/x`. */
 export interface CanonicalNames {
   record(host: string, names: RealNames | undefined): void;
   /** Returns all canonical names for a host, keyed by the names that were queried. */

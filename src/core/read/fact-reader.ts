@@ -29,9 +29,9 @@ import { type CanonicalNames, createCanonicalNames, withHostIds } from "./canoni
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
   /**
-   * Reads the facts about one object from its host.
+   * Reads the current state of one object, such as a file or package, from its host.
    * @param object the settings that identify the object
-   * @param look the purpose of the read, which determines whether the kind runs a follow-up query
+   * @param look the purpose of the read, which determines whether a second, more detailed query is sent
    * @throws HostError if the host cannot be queried
    */
   read<F, S extends Plain>(
@@ -64,8 +64,8 @@ interface QueryBatch {
 const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /**
- * Creates a fact reader.
- * @param names receives the canonical names that hosts report
+ * Creates a reader that batches queries to hosts.
+ * @param names the cache in which to record canonical names, such as resolved symlink paths
  */
 export function createFactReader(names: CanonicalNames = createCanonicalNames()): FactReader {
   const ask = createQueryBatcher();
@@ -262,7 +262,7 @@ async function runFollowUpQuery<F, S extends Plain>(
   } catch (thrown) {
     const error = timeoutAsResponseError(thrown);
     if (!isResponseError(error)) throw error;
-    // Only attach the failure cause if the script wrote to standard error, because the cause classifies that message.
+    // `answer.cause` classifies the script's error message, so only use it if the script wrote to standard error.
     return withRealNames(
       asUnreadable(error, answer?.stderr.length ? answer.cause : undefined),
       found.realNames,

@@ -17,8 +17,8 @@ const pendingWalks = new Map<string, Promise<LocalTree>>();
 const hashes = new Map<string, { readonly version: string; readonly sha256: string }>();
 
 /**
- * Lists the local directory that a configuration refers to. Returns undefined if the kind has no such directory or its
- * settings are unknown.
+ * Recursively lists a resource's source directory on the controller. Returns undefined if the resource type does not
+ * use one or the relevant settings are not known yet.
  */
 export function readLocalTree(kind: Kind, config: Value): Promise<LocalTree> | undefined {
   const request = kind.localTree?.(plainObject(config));

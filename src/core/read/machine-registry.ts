@@ -12,8 +12,8 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 /** The identities of the machines that a run connects to. */
 export interface MachineRegistry {
   /**
-   * Identifies the machine of a session. The query runs once for each session, together with the other queries of this
-   * event loop turn.
+   * Identifies the machine behind an SSH session. The query runs once per session and is batched with other pending
+   * queries.
    * @returns a warning, on the first call only, if the same machine is already registered under another address
    */
   register(session: Session): Promise<Diagnostic | undefined>;
@@ -106,8 +106,8 @@ const hashMachineId = (machine: string): string =>
   createHmac("sha256", "conn3x machine").update(machine).digest("hex").slice(0, 32);
 
 /**
- * Checks whether two sessions use the same address, regardless of the user. All loopback addresses count as one,
- * because their ports are forwarded deliberately.
+ * Checks whether two SSH sessions connect to the same address, regardless of the user. All loopback addresses are
+ * treated as equal, because they usually indicate deliberate port forwarding.
  */
 const isSameAddress = (a: Session, b: Session): boolean =>
   getHostIdentity(a) === getHostIdentity(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));

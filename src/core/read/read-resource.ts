@@ -33,8 +33,9 @@ import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**
- * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (rule C10).
- * @param why `again` for the preflight check, which verifies that the host still matches the plan
+ * Refreshes one resource instance from its host. Actions, such as a service restart, have no state on the host and are
+ * returned unchanged (rule C10).
+ * @param why `again` if the read verifies, just before the apply, that the host still matches the plan
  */
 export async function readResource(
   context: ProviderContext,
@@ -68,15 +69,15 @@ export async function readResource(
   }
 }
 
-/** Returns the endpoint that a refresh connects to, if it differs from the stored endpoint. */
+/** Returns the address and port that the refresh connects to, if they differ from the values in the state. */
 function getReadEndpoint({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
   const endpoint = login && getEndpoint(login);
   return endpoint === undefined || endpoint === getEndpoint(getSshBlock(current)) ? {} : { readAt: endpoint };
 }
 
 /**
- * Converts the error of a failed refresh into a diagnostic. An unreachable host or an unknown login is only a warning,
- * so that the plan can continue.
+ * Converts a refresh error into a diagnostic. An unreachable host or connection settings that are not known yet only
+ * cause a warning, so that the plan can continue.
  */
 function readFailureDiagnostic(error: unknown): Diagnostic {
   if (error instanceof HostError && error.hostDown) return hostWarning(error);
@@ -163,8 +164,8 @@ const isPartlyCreated = (
   kind.createsContainer?.(found) === false;
 
 /**
- * Builds the refresh response from the facts. An object counts as deleted only if it is definitely absent, and an
- * unreadable object keeps its stored state.
+ * Builds the refresh response from the data read from the host. An object is only reported as deleted if it is
+ * definitely absent. If it cannot be read, its state is left unchanged.
  */
 async function buildReadResponse(
   { hashes }: ProviderContext,
@@ -186,7 +187,8 @@ async function buildReadResponse(
   }
   if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
     return withWarning(unchangedResponse(request), unconfirmedChangeWarning);
-  // The planned data is empty unless an interrupted run had started to create the object.
+  // Plan-time private data is only present during a refresh if an earlier run was interrupted while creating the
+  // object.
   const planned = decodePlanned(request.private);
   if (
     found.state === "absent" ||
@@ -213,8 +215,8 @@ async function buildReadResponse(
 }
 
 /**
- * Builds readable descriptions of the drift. This must happen during the refresh, because the facts are not saved in
- * the state. With `-untrusted`, no descriptions are built, because they could quote text from the host.
+ * Builds human-readable descriptions of drift during the refresh, while the raw data from the host is still available.
+ * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
  */
 function describeDrift(
   { differences: hooks }: AnyStepKind,

@@ -1,12 +1,12 @@
-/** @module Helpers that interpret the facts of any step kind. */
+/** @module Helpers that interpret the data read from a host, for any resource type. */
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 
-/** A step kind with any type of facts. */
+/** The implementation of any step type, such as `file` or `package`. */
 export type AnyStepKind = StepKind<unknown, Plain>;
 
 /**
- * Checks whether the object that the facts describe is the one that an instance manages.
+ * Checks whether the object found on the host is the one that this resource instance manages.
  * @param isCreatedByConn3x whether Conn3x is known to have created the object
  */
 export const belongsToInstance = (

@@ -1,8 +1,8 @@
 /**
- * @module Restricts what an untrusted checkout (`-untrusted`) can do on hosts during a plan. Conn3x's own queries run, but
- * scripts do not, and no program on a host interprets text from the checkout.
- *
- * A refresh reads objects from the state, which the operator supplies. All other reads use settings from the checkout.
+ * @module Restricts what a configuration can do on hosts when it is planned with `-untrusted`. Conn3x's built-in
+ * queries still run, but user-supplied scripts do not, and configuration text is never passed to a program that would
+ * interpret it.
+ * A refresh takes its settings from the state, which is trusted. All other reads use the untrusted configuration.
  */
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
@@ -18,7 +18,10 @@ import type { FactReader, ReadableKind } from "./fact-reader.ts";
  */
 const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_option", "conn3x_sudoers"];
 
-/** Creates the error for something that `-untrusted` forbids. @param reason a clause without a full stop */
+/**
+ * Creates the error for an operation that `-untrusted` forbids.
+ * @param reason the explanation, without a final period
+ */
 export const untrustedFailure = (reason: string): InstanceFailure =>
   new InstanceFailure(
     errorDiagnostic(
@@ -29,8 +32,8 @@ export const untrustedFailure = (reason: string): InstanceFailure =>
   );
 
 /**
- * Wraps a fact reader to enforce `-untrusted`. During a refresh, a forbidden read reports the object as unreadable. At
- * any other time, it throws a `InstanceFailureRecord`.
+ * Wraps a `FactReader` to block the host queries that `-untrusted` forbids. During a refresh, a blocked query reports
+ * the object as unreadable. Otherwise, it throws an `InstanceFailure`.
  */
 export const restrictReads = (reader: FactReader): FactReader => ({
   async read(session, kind, object, look) {
@@ -52,8 +55,8 @@ export const restrictReads = (reader: FactReader): FactReader => ({
 });
 
 /**
- * Removes the details from the plan check diagnostics of kinds that read file contents. This applies only with
- * `-untrusted`, because the details can quote those files.
+ * With `-untrusted`, hides the details of plan diagnostics for resource types that read file contents, because the
+ * details could quote those files.
  */
 export function withholdContents<F, S extends Plain>(
   { facts }: ReadableKind<F, S>,
@@ -67,7 +70,10 @@ export function withholdContents<F, S extends Plain>(
   }));
 }
 
-/** Returns the plan's lines for the side effects of a change. With `-untrusted`, they quote no file on the host. */
+/**
+ * Returns the lines of plan output that describe a change's side effects. With `-untrusted`, the contents of files on
+ * the host are left out.
+ */
 export const visibleSideEffects = (besides: SideEffects | undefined): readonly string[] =>
   (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
 
@@ -76,13 +82,16 @@ const forbiddenRead: ReadResult<never> = {
   why: "is read by a script or request, which -untrusted does not allow",
 };
 
-/** Checks whether a kind's query runs a user's script or request. Only such queries use a separate channel. */
+/**
+ * Checks whether reading a resource type runs a user-supplied script or request. Only those reads use a dedicated SSH
+ * channel.
+ */
 const runsScript = <F, S extends Plain>({ facts }: ReadableKind<F, S>): boolean =>
   facts.ownChannel !== undefined;
 
 /**
- * Checks whether a command has a guard script. Guards run during a refresh and an apply, but not when a change is
- * planned.
+ * Checks whether a command has an `unless` or `only_if` script. These scripts run during refresh and apply, but not
+ * while a change is being planned.
  */
 const hasGuardScript = ({ type }: { readonly type: string }, { unless, only_if }: PlainObject): boolean =>
   type === "conn3x_command" && (typeof unless === "string" || typeof only_if === "string");

@@ -1,6 +1,6 @@
 /**
- * @module Applies adjacent steps on one host as a step batch. One round trip reads all objects, and a second one
- * changes and verifies them. Each step gets the same response as if it were applied alone.
+ * @module Applies consecutive steps on one host as a batch. One SSH round trip reads their current state, and a second
+ * makes and verifies the changes. Each step has the same result as if it were applied alone.
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";

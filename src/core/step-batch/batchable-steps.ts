@@ -35,8 +35,8 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): StepApply
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
     return undefined;
-  // A query on a dedicated SSH channel cannot be pipelined, because it could overtake the operations that it must
-  // verify.
+  // Do not batch steps that are read over a separate SSH channel. The read that verifies a change could run before the
+  // change itself.
   if (kind.facts.ownChannel !== undefined) return undefined;
   // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
   // values.
@@ -50,8 +50,8 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): StepApply
 }
 
 /**
- * Determines the operations of each step, and stops at the first step that cannot join the batch.
- * @param found the facts for each step, read before any of the steps was applied
+ * Determines the operations that each step must run on the host, stopping at the first step that cannot be batched.
+ * @param found the current state of each step's object, read before any step was applied
  */
 export async function decideMembers(
   steps: readonly StepApplyContext[],

@@ -7,11 +7,14 @@ import type { BatchedStep } from "./batchable-steps.ts";
 export interface MergedFileWrite {
   /** The steps that share this write, in order. */
   readonly members: readonly [BatchedStep, ...BatchedStep[]];
-  /** The operations that apply the changes of all steps in this write. */
+  /** The operations that write the file, combining the edits of all merged steps. */
   readonly operations: readonly Operation[];
 }
 
-/** Returns the writes for a step batch, in order. Steps without changes are omitted. */
+/**
+ * Returns the writes to perform for a batch of steps, merging consecutive edits of the same file. Steps without changes
+ * are omitted.
+ */
 export async function planWrites(members: readonly BatchedStep[]): Promise<readonly MergedFileWrite[]> {
   const changing = members.filter(({ operations }) => operations.length > 0);
   const runs = adjacentGroups(changing, (run, next) =>

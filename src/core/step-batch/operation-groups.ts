@@ -7,7 +7,10 @@ import { isInlinePut } from "./pipeline-operations.ts";
 
 /** The maximum number of operations that share a round trip. */
 const maxConcurrentOperations = 16;
-/** The maximum total size, in bytes, of the files that share one request and therefore one timeout. */
+/**
+ * The maximum total size, in bytes, of the files uploaded in one request. It is limited because a single timeout covers
+ * the whole request.
+ */
 const maxRequestBytes = 128 * 1024;
 
 export const isPipelined = (one: Operation | undefined) => one?.do === "script" && one.pipelined === true;

@@ -8,9 +8,9 @@ import type { Operation, PutOperation } from "../../resources/framework/operatio
 import { loadSmallLocalContent } from "../apply/local-content.ts";
 
 /**
- * Loads the local files that the operations upload, so that the operations can be pipelined. Returns undefined if any
- * of them cannot run in the host's persistent shell.
- * @throws Failure if a local file cannot be read or has changed since the plan
+ * Loads the local files to upload, so that the operations can be sent without waiting for each response. Returns
+ * undefined if any operation cannot run in the host's persistent shell.
+ * @throws InstanceFailure if a local file cannot be read or has changed since the plan
  */
 export async function prepareForPipeline(
   operations: readonly Operation[],
@@ -23,7 +23,7 @@ export async function prepareForPipeline(
 
 /**
  * Returns the operations with the content of small local files loaded into memory.
- * @throws Failure if a local file cannot be read or has changed since the plan
+ * @throws InstanceFailure if a local file cannot be read or has changed since the plan
  */
 export const inlineSmallFiles = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
   Promise.all(

@@ -78,8 +78,8 @@ async function awaitSharedWrite({ work }: BatchedStep, performed: Promise<readon
 }
 
 /**
- * Groups the writes that one read can verify. A second write to the same file starts a new group, so that the first
- * write is verified before it is replaced.
+ * Groups file writes so that each group can be verified with a single read. A second write to the same file starts a
+ * new group, so that the first is verified before it is overwritten.
  */
 function groupForVerification(writes: readonly MergedFileWrite[]): readonly (readonly MergedFileWrite[])[] {
   const groups: Map<string, MergedFileWrite>[] = [];

@@ -21,8 +21,8 @@ import type { BatchedStep } from "./batchable-steps.ts";
 import type { BatchedStepOutcome } from "./pipeline.ts";
 
 /**
- * Applies the steps of a batch as one transaction, and yields the outcome of each step in order. At least two steps
- * must have operations.
+ * Applies several steps as one transaction, such as a single `apt-get install`, and yields each step's outcome in
+ * order. At least two of the steps must have changes to make.
  */
 export async function* applyAsTransaction(
   members: readonly BatchedStep[],
@@ -37,8 +37,8 @@ export async function* applyAsTransaction(
   const done = await Promise.all(
     members.map((member, i) => resultIfConverged(member, read.value[i]!).catch(() => undefined)),
   );
-  // The transaction can fail although every step converged, for example because of an unrelated package. The first
-  // changing step reports that failure, as it would if applied alone.
+  // The package manager can fail even though every step reached its desired state, for example because of an unrelated
+  // broken package. Report that error on the first step with changes, as if it had been applied alone.
   const unexplained = done.includes(undefined) ? undefined : merged.value;
   let hasFailed = false;
   for (const [i, { work, operations }] of members.entries()) {
@@ -69,7 +69,7 @@ async function performMerged(members: readonly BatchedStep[]): Promise<InstanceF
   }
 }
 
-/** Returns the verified result of a step, or undefined if the step still needs operations. */
+/** Returns the result of a step that has reached its desired state, or undefined if it still has changes to make. */
 async function resultIfConverged(
   { work, desired }: BatchedStep,
   after: ReadResult<unknown>,

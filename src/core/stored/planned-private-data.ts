@@ -1,9 +1,8 @@
 /**
- * @module The per-run private data of an instance, which a plan passes to its apply.
- *
- * The plugin protocol has one `private` field, so this data shares a JSON object with the persistent {@link PrivateData}. Each
- * codec ignores the other's members. A successful apply returns only the persistent part. After an interrupted run, the
- * embedded engine recovers both parts from its journal and passes them to the next refresh and plan.
+ * @module Encodes the temporary private data that a plan passes to the apply.
+ * The plugin protocol has only one `private` field, so this data shares a JSON object with the persistent
+ * {@link PrivateData}. Each decoder ignores the other's keys. A successful apply returns only the persistent part.
+ * After an interrupted run, Conn3x's built-in engine recovers both parts from its crash recovery journal.
  */
 import { isStringArray } from "../../values/json/json-tree.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
@@ -28,11 +27,14 @@ export interface PlannedPrivateData {
    * create's planned private data to the destroy as well.
    */
   readonly replaced?: Uint8Array;
-  /** The names of the other objects that the plan showed as removed by side effect. */
+  /** The names of other objects, such as dependent packages, that the plan showed would also be removed. */
   readonly shown?: readonly string[];
 }
 
-/** Encodes both parts of the private data. The result is shared between instances, so callers must not modify it. */
+/**
+ * Encodes the persistent and the plan-time private data into one `private` field. The result is shared between
+ * instances, so callers must not modify it.
+ */
 export function encodePlanned(
   schema: ResourceSchema,
   data: PrivateData,
@@ -89,8 +91,8 @@ export function extractRemovedPrivateData(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * Returns the private data of a planned delete. It drops the planned data of an interrupted create, which
- * {@link extractRemovedPrivateData} would mistake for the plan of a replacement.
+ * Returns the private data for a planned destroy. Data left over from an interrupted create is dropped, because
+ * {@link extractRemovedPrivateData} would otherwise treat the destroy as part of a replacement.
  */
 export function privateDataForDelete(schema: ResourceSchema, prior: Uint8Array): Uint8Array {
   const isInterrupted = decodePlanned(prior).creating !== undefined;

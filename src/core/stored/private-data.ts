@@ -1,8 +1,7 @@
 /**
- * @module The persistent private data of an instance, which the state stores beside its object.
- *
- * The plugin protocol gives a plan only the refreshed object, so without this data edits could not be distinguished from drift.
- * The data that lasts only from a plan to its apply is in `planned-data.ts`.
+ * @module Encodes the provider's private data, which is saved in the state with each resource instance.
+ * The plugin protocol only passes the refreshed state to a plan, so this data is needed to distinguish configuration
+ * changes from drift. Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
  */
 import { getFields } from "../../revision/proposed-object.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
@@ -33,9 +32,11 @@ export interface PrivateData {
    * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
    */
   readonly machine?: string;
-  /** The endpoint from which the object was last read, if the host's address has changed since the last apply. */
+  /**
+   * The address and port used for the last refresh. Only set if the host's address has changed since the last apply.
+   */
   readonly readAt?: string;
-  /** The slow hashes of the last applied write-only values, keyed by setting name. */
+  /** The scrypt hashes of the last applied write-only values, keyed by setting name. */
   readonly secrets: ReadonlyMap<string, string>;
   /**
    * The exact values that settings resolved to on the host, such as the full version of a package, keyed by setting
@@ -43,15 +44,18 @@ export interface PrivateData {
    */
   readonly exact?: ReadonlyMap<string, string>;
   /**
-   * Whether an update failed after it may have changed the host. The next apply then changes the revision even if the
-   * host is up to date.
+   * Whether an update failed and may have partly changed the host. If so, the next apply changes the `revision`
+   * attribute even if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
-  /** The settings of `StepKind.explicitOnly` that the configuration has set. */
+  /**
+   * The names of the settings that the user has explicitly configured, among those that are only managed when set. See
+   * `StepKind.explicitOnly`.
+   */
   readonly claimed?: readonly string[];
   /**
-   * Whether the object was imported and has not been applied since. A difference from the configuration then does not
-   * count as an edit.
+   * Whether the resource was imported and has not been applied since. If so, differences from the configuration are not
+   * treated as configuration changes.
    */
   readonly imported?: boolean;
 }

@@ -36,8 +36,8 @@ export function createStateUpgrader(): typeof upgradeState {
 }
 
 /**
- * Splits a stored object into the JSON text of its `ssh` block and its other members. Returns undefined if the text is
- * not a JSON object.
+ * Splits a resource's state JSON into the raw text of its `ssh` block and the remaining attributes. Returns undefined
+ * if the text is not a JSON object.
  */
 function splitLogin(text: string): { readonly login: string; readonly rest: JsonObject } | undefined {
   const scanner = new JsonScanner(text);

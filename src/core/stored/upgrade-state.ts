@@ -16,10 +16,10 @@ import { findBlockError } from "../validate/validate-values.ts";
 type StoredObjectUpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
 /**
- * Converts a stored object to a value of the current schema, running the kind's upgrade function if the object is
- * older. Settings that were added to the schema become null, and removed settings are dropped.
- * @param version the schema version of the stored object
- * @param text the stored object as JSON
+ * Upgrades a resource's state to the current schema, running the resource type's upgrade function if the version is
+ * older. New settings become null, and removed settings are dropped.
+ * @param version the schema version recorded in the state
+ * @param text the resource's state as JSON
  */
 export function upgradeState(
   type: string,
@@ -60,8 +60,8 @@ export function decodeStoredObject(
 }
 
 /**
- * Rejects a stored object with values that no configuration could produce, because they would not reach the host
- * unchanged.
+ * Rejects state that contains values that would be invalid in a configuration, such as a NUL character, because they
+ * could be corrupted on the way to the host.
  */
 function validateStoredObject(type: string, schema: ResourceSchema, value: Value): StoredObjectUpgradeResult {
   const problem = findBlockError(schema, value) && findBlockError(relaxForImport(schema), value);
@@ -70,8 +70,8 @@ function validateStoredObject(type: string, schema: ResourceSchema, value: Value
 }
 
 /**
- * Returns the schema without the requirements that an imported object cannot meet. An import sets only identifying and
- * observable settings, so it lacks the `command` of a timer, for example.
+ * Returns a copy of the schema in which required settings that an import cannot read from the host are optional, such
+ * as the `command` of a timer.
  */
 function relaxForImport(schema: ResourceSchema): ResourceSchema {
   const attributes = attributeEntries(schema).map(([name, one]) => [

@@ -1,8 +1,7 @@
 /**
- * @module Detects edits and drift of write-only settings, whose values are never stored.
- *
- * The private data of an instance holds a salted slow hash of each value's fingerprint. The fingerprint is the SHA-256
- * hash that facts also report for the value on the host, so a refresh can compare them without transferring the secret.
+ * @module Detects configuration changes and drift in write-only settings, whose values are never stored.
+ * The private state holds a salted scrypt hash of each value's SHA-256 digest. The host reports the same digest, so a
+ * refresh can detect drift without transferring the secret.
  */
 import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -29,13 +28,13 @@ const computeFingerprint = (value: Plain): string =>
     .digest("hex");
 
 /**
- * Returns the key for storing a hash of the host's form of a secret. It is used if the host keeps only a derived value,
- * such as a password hash.
+ * Returns the private state key for secrets that the host stores in a derived form, such as a password hash. The entry
+ * holds a hash of that derived form.
  */
 const hostHashKey = (name: string): string => `${name} on host`;
 
 /**
- * Returns the object with the configured values of its write-only settings. The result is for the kind only, and must
+ * Adds the configured values of write-only settings to a resource's attributes. The result contains secrets, so it must
  * never be stored or displayed.
  */
 export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
@@ -72,7 +71,8 @@ export async function writeOnlyEdits(
     const stored = secrets.get(name);
     const before = nullValue(value.type);
     if (isNull(value) && stored === undefined) continue;
-    // Rotating a credential must not change the revision or any other value that an engine can see.
+    // Rotating a credential that does not affect the host, such as a download token, must not cause a diff or trigger
+    // handlers.
     const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
     if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
     if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
@@ -115,8 +115,8 @@ export async function findUnchangedSecrets(
 }
 
 /**
- * Plans the `intact` flag of each write-only setting. A flag depends only on whether its setting is set, because an
- * ephemeral value may differ when the plan is repeated during the apply.
+ * Plans the `intact` flag that reports drift for each write-only setting. The planned flag depends only on whether the
+ * setting is set, because an ephemeral value may differ between plan and apply.
  */
 export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): void {
   for (const { name, intact } of writeOnlySettings(schema)) {
@@ -128,8 +128,8 @@ export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): voi
 }
 
 /**
- * Returns the hashes to store for the applied write-only values. Externally managed settings keep their existing
- * hashes.
+ * Returns the hashes of the applied write-only values, to be saved in the private state. Settings whose drift is
+ * ignored keep their existing hashes.
  */
 export async function hashAppliedSecrets(
   hashes: SecretHasher,
@@ -182,7 +182,8 @@ export async function withIntactFlags(
   for (const { name, intact } of writeOnlySettings(kind.schema)) {
     const stored = secrets.get(hostHashKey(name)) ?? secrets.get(name);
     if (object[intact] === null || stored === undefined) continue;
-    // A credential is not stored on the host, so there is no value to compare.
+    // Some secrets are only used for authentication and are not stored on the host, so they cannot be checked for
+    // drift.
     if (kind.schema.attributes[intact]?.observed !== true) continue;
     const found = kind.fingerprint?.(facts, name);
     reported[intact] = found !== undefined && (await hashes.matches(stored, found));

@@ -73,8 +73,8 @@ function findNestedError(value: Value, path: Path, anyCharacter: boolean): Diagn
 }
 
 /**
- * Returns an error for a number that does not fit into a JavaScript `number`, which is the type that kinds calculate
- * with.
+ * Returns an error if a number is too large for a JavaScript `number`, which resource implementations use for
+ * arithmetic.
  */
 function findNumberError(value: Value, path: Path): Diagnostic | undefined {
   if (isUnknown(value)) return undefined;

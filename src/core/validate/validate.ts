@@ -24,7 +24,10 @@ import { findValueError } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");
 
-/** Validates a configuration against its schema and, if it passes, with the kind's own checks. */
+/**
+ * Validates a resource's configuration against its schema. If that succeeds, runs the resource type's custom
+ * validation.
+ */
 export function validateResource(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
   const diagnostics = validateBlock(kind.schema, config, []);
   if (diagnostics.length > 0) return diagnostics;
@@ -40,7 +43,10 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
 
 /** The validation rules of a block schema, which are collected once and reused for thousands of objects. */
 interface BlockValidationRules {
-  /** The nested blocks that have already passed validation. All instances on a host share one `ssh` block. */
+  /**
+   * A cache of nested blocks that have passed validation, so that the `ssh` block shared by all resources on a host is
+   * only validated once.
+   */
   readonly valid: WeakSet<Value>;
   readonly checked: readonly (readonly [name: string, check: NonNullable<AttributeSchema["check"]>])[];
   /** The groups of mutually exclusive settings. */
