@@ -1,6 +1,4 @@
-/**
- * @module Converts the options of a command into the arguments of the engine's operations.
- */
+/** @module Converts command-line options into requests for the engine, which runs plans, applies and state commands. */
 import { hasErrors } from "../diagnostics/diagnostic.ts";
 import {
   type HostConnectionOpener,
@@ -51,7 +49,7 @@ export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptio
 }
 
 /**
- * Returns a function with which an engine opens connections on demand.
+ * Returns a function that the engine calls when it needs SSH connections to the hosts.
  *
  * @param report receives warnings about the SSH settings
  */

@@ -122,8 +122,8 @@ function checkUntrustedCommand(name: string, options: ParsedOptions<OptionSpec>)
 }
 
 /**
- * Returns the paths that the user specified, with the access that each needs. `fmt` handles its own arguments, because
- * it skips unsafe links instead of failing.
+ * Returns the paths given on the command line or in the environment, and whether each is read or written. The arguments
+ * of `fmt` are not included, because `fmt` checks them itself and skips unsafe symlinks.
  */
 function listNamedPaths(
   command: string,

@@ -11,7 +11,7 @@ import type { CommandDefinition } from "./command.ts";
 import type { ParsedOptions } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
-/** The commands that start local processes because their temporary host runs on the local machine. */
+/** The commands that must be allowed to spawn processes because they simulate a host on the local machine. */
 const localHostCommands = ["demo"];
 
 /** Returns the command-line flag that forbids programs and plug-ins, or undefined if no such flag is set. */
@@ -21,9 +21,9 @@ export function getNoExecFlag(options: ParsedOptions<never>): "-untrusted" | "-n
 }
 
 /**
- * Prevents the command from spawning local processes if it has no need to, or if the user has forbidden it. Call this
+ * Disables process spawning if the CLI command does not need it, or if `-no-exec` or `-untrusted` is set. Call this
  * function before the configuration is read.
- * @returns an error if `-no-exec` or `-untrusted` is combined with an external engine
+ * @returns an error if either flag is combined with an external engine (OpenTofu or Terraform)
  */
 export function limitPrograms(
   { name }: CommandDefinition,

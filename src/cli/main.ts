@@ -21,7 +21,8 @@ async function main(argv: readonly string[]): Promise<void> {
     const { requireCached } = await import("../platform/v8/code-cache.ts");
     const commands = requireCached<typeof import("./cli.ts")>(join(__dirname, "conn3x-commands.cjs"));
     process.exitCode = await commands.exports.runCli(argv);
-    // Save the code cache after an apply, because an apply compiles most of the functions that other commands use.
+    // Save V8's code cache to speed up later starts. An apply is the best time to do so, because it exercises most of
+    // the code.
     if (process.exitCode === 0 && argv.includes("apply")) commands.save();
   } catch (error) {
     reportDefect(error);

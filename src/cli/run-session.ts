@@ -1,6 +1,6 @@
 /**
- * @module Contains the setup that plan, apply, destroy and refresh share. It loads the configuration, opens the view
- * and the SSH sessions, starts a run, and always closes them afterwards.
+ * @module Contains the setup that plan, apply, destroy and refresh share. It loads the configuration, prepares terminal
+ * output and SSH connections, creates the plan, and cleans up afterwards.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -34,17 +34,17 @@ export interface PlanSettings {
   readonly mode: Plan["mode"];
   /** The operation name that is recorded in the state lock, in OpenTofu's format. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
-  /** A saved plan to load, which supplies its own mode, variables and selection. */
+  /** A saved plan file to load. Its mode, variables and targeting options (such as `-limit`) are used for the run. */
   readonly saved?: PlanFile;
   /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
-  /** Receives each resource as soon as it is planned, if the engine supports that. */
+  /** A callback that receives each resource's changes as soon as they are planned, if the engine supports streaming. */
   readonly onPlanned?: (part: StreamedResourceChanges) => void;
 }
 
 /**
- * The options that all planning commands support. Targeting options such as `-limit` are not included, because some
- * commands lack them.
+ * The options that every command that creates a plan accepts. Targeting options such as `-limit` are excluded, because
+ * not all of these commands support them.
  */
 type PlanningOption = RunSessionOption | BooleanOptionSpec<"refresh">;
 

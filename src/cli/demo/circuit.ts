@@ -1,4 +1,7 @@
-/** @module Contains the demo's configuration, which resembles a typical first circuit. */
+/**
+ * @module Contains the sample configuration for `conn3x demo`: one host, a directory, a config file and a restart
+ * handler.
+ */
 
 /** The connection settings and root directory of the demo host. */
 export interface DemoHostSettings {

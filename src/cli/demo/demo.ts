@@ -240,7 +240,10 @@ interface DemoShell {
   close(): Promise<void>;
 }
 
-/** Creates a shell on the demo host that uses a separate connection from the `conn3x` commands. */
+/**
+ * Creates a helper that runs shell commands on the demo host. It opens its own SSH connection instead of sharing one
+ * with the `conn3x` commands.
+ */
 function createShell(host: DemoHost): DemoShell {
   const pool = createSessionPool();
   const session = pool.session(resolveLogin({ ...host.login, host: "demo" }));

@@ -1,10 +1,10 @@
 /**
- * @module Lists the diagnostic codes that have an explanation. The list is a separate module, so that printing a hint
- * does not load the explanations.
+ * @module Lists the error codes that `conn3x explain` supports. The list is in its own module so that the CLI can
+ * suggest that command without loading all the help text.
  */
 
 /**
- * The diagnostic codes that have an explanation. A repository test checks that each appears exactly once in `topics`.
+ * The error and warning codes that `conn3x explain` supports. A test checks that each code has exactly one explanation.
  */
 export const explainedCodes = [
   "adoption-object-not-found",

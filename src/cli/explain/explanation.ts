@@ -15,7 +15,7 @@ export interface DiagnosticExplanation {
   readonly example: { readonly language: "hcl" | "sh" | "text"; readonly text: string };
   /** Notes about edge cases, which are shown after the example. */
   readonly notes?: ExplanationParagraphs;
-  /** The name of a page in `docs` that covers the subject. */
+  /** The path, relative to `docs`, of a guide with more information. */
   readonly guide?: `${string}.md`;
 }
 

@@ -14,8 +14,8 @@ export interface JsonEventFormatter {
 }
 
 /**
- * Creates the formatters for event lines. The map contains the planned reasons for each change, keyed by instance
- * address.
+ * Creates the functions that format refresh and apply events as JSON lines. `reasons` maps each resource address to the
+ * reasons for its planned change.
  */
 export function createEventLines(
   line: JsonLineFormatter,

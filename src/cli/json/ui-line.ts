@@ -1,6 +1,6 @@
 /**
- * @module Formats the fields that all lines of OpenTofu's machine-readable UI share, and the fields that identify an
- * instance.
+ * @module Formats the common fields of each `-json` output line, such as `@level` and `@timestamp`, and the `resource`
+ * object. The format follows OpenTofu's machine-readable UI.
  */
 import type { EventSubject } from "../../engine/index.ts";
 import { objectJson, plainJson } from "../../engine/json/index.ts";

@@ -12,8 +12,8 @@ import { getNoExecFlag } from "../local-process-policy.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /**
- * Loads the plug-ins and returns any errors. `conn3x init`, which is recognized by its `-upgrade` option, first pins
- * the plug-in executables.
+ * Loads the plug-ins and returns any errors. During `conn3x init` (the only command with an `-upgrade` option), the
+ * plug-in executables are first pinned in the lock file.
  */
 export async function preparePlugins({ terminal, options }: CommandContext): Promise<readonly Diagnostic[]> {
   const flag = getNoExecFlag(options);

@@ -1,11 +1,11 @@
-/** @module Formats the documentation of ready-made circuits for a terminal. */
+/** @module Formats terminal help for the ready-made circuits, which are reusable modules that ship with Conn3x. */
 import { type Configuration, isGeneratedName, type VariableBlock } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { formatEntry, formatSummaryList } from "./kind-text.ts";
 
 /**
- * Formats the list of circuits from pairs of a name and a README. The first paragraph after the README's title is used
- * as the summary.
+ * Formats a list of the bundled modules (ready-made circuits) from `[name, README]` pairs. The first paragraph of each
+ * README is used as its summary.
  */
 export const formatCircuitList = (pages: readonly (readonly [string, string])[], width: number): string =>
   formatSummaryList(
@@ -13,7 +13,7 @@ export const formatCircuitList = (pages: readonly (readonly [string, string])[],
     width,
   );
 
-/** Formats a circuit's README, followed by its variables and outputs. */
+/** Formats the help for a bundled module (a ready-made circuit): its README, followed by its variables and outputs. */
 export function formatCircuit(page: string, { variables, outputs }: Configuration, width: number): string {
   const own = <T extends { readonly name: string }>(all: ReadonlyMap<string, T>) =>
     [...all.values()].filter(({ name }) => !isGeneratedName(name));
@@ -28,7 +28,10 @@ export function formatCircuit(page: string, { variables, outputs }: Configuratio
 
 const getSourceText = ({ file, start, end }: SourceRange): string => file.text.slice(start, end);
 
-/** Formats a variable. A multi-line type is printed below the description, including its comments. */
+/**
+ * Formats the help entry for an input variable. If the type spans several lines, its source is printed below the
+ * description.
+ */
 function formatVariable(variable: VariableBlock, width: number): string {
   const type = variable.type === undefined ? "any" : getSourceText(variable.type);
   const isLong = type.includes("\n");

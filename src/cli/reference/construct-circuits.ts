@@ -1,6 +1,6 @@
 /**
- * @module Generates the TypeScript types of the ready-made circuits for `conn3x/constructs` from their variables and
- * outputs.
+ * @module Generates TypeScript types for the variables and outputs of the bundled modules (ready-made circuits). The
+ * types are published in `conn3x/constructs`.
  */
 import {
   isGeneratedName,
@@ -29,8 +29,8 @@ export async function constructCircuits(form: GeneratedModuleVariant): Promise<s
 }
 
 /**
- * Generates the property that describes one circuit. Outputs are typed as `unknown`, because HCL outputs do not declare
- * types.
+ * Generates the TypeScript property that declares the variables and outputs of one bundled module. Outputs are typed as
+ * `unknown`, because HCL outputs do not declare types.
  */
 async function circuitProperty(name: string): Promise<string> {
   const { variables, outputs } = await loadConfiguration(readyMadeDirectory(name), { kinds });

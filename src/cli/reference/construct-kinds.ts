@@ -1,4 +1,7 @@
-/** @module Generates the TypeScript declarations of the kinds for `conn3x/constructs` from their schemas. */
+/**
+ * @module Generates a TypeScript declaration for each step and handler type, such as `file`, from its schema. The
+ * declarations are published in `conn3x/constructs`.
+ */
 import { sshBlock } from "../../host/login/index.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
@@ -49,7 +52,10 @@ function kindConstant({ name, role, schema }: KindReference, withValue: boolean)
   );
 }
 
-/** Converts a kind name to a camelCase identifier. `package` is a reserved word, so it becomes `pkg`. */
+/**
+ * Converts a snake_case step type such as `wait_for` to a camelCase identifier. `package` is a reserved word, so it
+ * becomes `pkg`.
+ */
 const identifier = (name: string): string =>
   name === "package" ? "pkg" : name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 

@@ -1,22 +1,22 @@
-/** @module Renders the reference page of a step or handler kind. */
+/** @module Renders the Markdown reference page for a step or handler type, such as `file` or `service`. */
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings-tables.ts";
 
 /**
- * Checks whether a reference entry describes `conn3x_facts`. Users never declare this resource as a step. The compiler
- * adds it automatically when a circuit uses `host.facts`.
+ * Checks whether a resource type is `conn3x_facts`, which gathers host facts. Users never declare it as a step. It is
+ * added automatically when the configuration references `host.facts`.
  */
 export const isFacts = ({ type }: KindReference): boolean => type === "conn3x_facts";
 
-/** Returns the title of a kind's reference page. Handler kinds are titled with their block name. */
+/** Returns the title of the reference page for a step or handler type, such as "Step `file`" or "Handler `service`". */
 export function formatKindTitle(kind: KindReference): string {
   if (isFacts(kind)) return `Facts: ${code("host.facts")}`;
   const { name, role } = kind;
   return role === "action" ? `Handler ${code(getHandlerBlockName(name))}` : `Step ${code(name)}`;
 }
 
-/** Returns the block name of a handler kind. For example, `service_action` is written as a `service` block. */
+/** Returns the HCL block name for a handler type. For example, users write `service_action` as a `service` block. */
 export const getHandlerBlockName = (name: string): string => name.replace(/_action$/, "");
 
 /** Returns the first sentence of a description, for use as a summary in lists. */

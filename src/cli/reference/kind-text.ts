@@ -1,4 +1,4 @@
-/** @module Formats the reference of step kinds for a terminal, using the same definitions as the Markdown pages. */
+/** @module Formats terminal help for step types such as `file`, using the same schemas as the Markdown reference. */
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
@@ -7,16 +7,16 @@ import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../..
 import { friendlyConstraintName } from "../../values/type-text.ts";
 import { firstSentence, getHandlerBlockName, isFacts } from "./kind-page.ts";
 
-/** The maximum line width in columns. It also applies to wider terminals, because longer lines are hard to read. */
+/** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
 const maxWidth = 100;
 
-/** Returns the user-facing name of a kind: the block name for a step, `handler NAME` for a handler, or `host.facts`. */
+/** Returns the name that help output uses for a resource type, such as `file`, `handler service` or `host.facts`. */
 export function getKindDisplayName(kind: KindReference): string {
   if (isFacts(kind)) return "host.facts";
   return kind.role === "action" ? `handler ${getHandlerBlockName(kind.name)}` : kind.name;
 }
 
-/** Formats a list of kinds, each with the first sentence of its description. `width` is in columns. */
+/** Formats a list of step and handler types, each with the first sentence of its description. `width` is in columns. */
 export const formatKindList = (all: readonly KindReference[], width: number): string =>
   formatSummaryList(
     all.map((kind) => [getKindDisplayName(kind), firstSentence(kind.schema.description)]),
@@ -31,7 +31,10 @@ export function formatSummaryList(rows: readonly (readonly [string, string])[], 
     .join("");
 }
 
-/** Formats the description, example, settings and read-only attributes of a kind. `width` is in columns. */
+/**
+ * Formats the help for one step or handler type: its description, example, settings and read-only attributes. `width`
+ * is in columns.
+ */
 export function formatKind(kind: KindReference, width: number): string {
   const { schema, type, example } = kind;
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));

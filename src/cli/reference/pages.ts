@@ -1,4 +1,7 @@
-/** @module Generates the reference pages for kinds and commands from the definitions that Conn3x uses at runtime. */
+/**
+ * @module Generates the Markdown reference for step types and CLI commands from the definitions that Conn3x uses at
+ * runtime.
+ */
 
 import { type ProviderFunction, providerFunctions } from "../../host/inventory/provider-functions.ts";
 import { sshBlock } from "../../host/login/index.ts";

@@ -3,7 +3,10 @@ import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts"
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 
-/** Returns the path, relative to `docs/reference`, and the content of each rule page and of the index. */
+/**
+ * Returns a `[path, content]` pair for each lint rule's page and for the index page. Paths are relative to
+ * `docs/reference`.
+ */
 export function rulePages(): readonly [string, string][] {
   const all = [...builtInAnalyzers].flatMap(([name, rules]) =>
     rules.map((rule) => ({ id: `${name}/${rule.id}`, rule })),

@@ -1,4 +1,4 @@
-/** @module Renders the settings and read-only attributes of a kind as Markdown tables. */
+/** @module Renders the settings and read-only attributes of a resource schema as Markdown tables. */
 import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { friendlyConstraintName } from "../../values/type-text.ts";

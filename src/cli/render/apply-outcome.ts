@@ -31,8 +31,8 @@ export interface ApplyOutcomeRenderOptions {
 }
 
 /**
- * Counts the removed resources that never had an object on the host, such as commands. The engine includes them in its
- * "kept" count, but the summary lists them separately as "forgotten".
+ * Counts the removed resources that had nothing to delete on the host, such as commands. The engine counts them as
+ * "kept", but the apply summary reports them separately as "forgotten".
  */
 function countForgotten({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
   const left = new Set([...notDone, ...failed.map(({ address }) => address)]);
@@ -118,8 +118,8 @@ function ignoredText(results: readonly ChangeResult[]): string {
 }
 
 /**
- * Suggests `depends_on` for steps that may have failed because a handler had not run yet. Each suggestion appears once
- * for all hosts.
+ * Suggests adding `depends_on` to steps that may have failed because a handler had not run yet. Each suggestion is
+ * printed only once, even if the step failed on several hosts.
  */
 export function renderPendingHandlerAdvice(
   { changes }: Plan,
@@ -142,8 +142,8 @@ export function renderPendingHandlerAdvice(
 }
 
 /**
- * Returns a notice that the notified handlers which did not run are still pending for the next apply (rule C9). Returns
- * an empty string if no handler is pending.
+ * Returns a notice that some notified handlers did not run and will run during the next apply (rule C9). Returns an
+ * empty string if there are no such handlers.
  */
 function renderPendingHandlerNotice(
   { changes }: Plan,
@@ -184,7 +184,7 @@ function failureTable(
   const missed = plan.changes.filter(({ address }) => missing.has(address));
   const reported = new Set<string | undefined>();
   const rows = inOrder.map((instance): FailureRow => {
-    // The unapplied steps of a host are listed only once, in the row of its first failure.
+    // If a host has several failures, list its unapplied steps only next to the first failure.
     const first = !reported.has(instance.host);
     reported.add(instance.host);
     return createFailureRow(
@@ -203,8 +203,8 @@ function failureTable(
 }
 
 /**
- * Returns the position of each host's first change in the plan. Failures occur in any order, so they are sorted by this
- * position.
+ * Maps each host to the index of its first change in the plan. This is used to list failures in plan order rather than
+ * in the order in which they occurred.
  */
 function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string | undefined, number> {
   const orders = new Map<string | undefined, number>();
@@ -254,13 +254,16 @@ const createFailureRow = (
 });
 
 /**
- * Prefixes a step name with the path of the Terraform module that declares its circuit, as in
- * `module.site["blog"].config`. Without the prefix, steps in different instances of a module would have the same name.
+ * Prefixes a step name with its Terraform module path, as in `module.site["blog"].config`, to distinguish steps in
+ * different instances of the same module.
  */
 const withModule = (step: string, circuit = ""): string =>
   circuit.slice(0, circuit.lastIndexOf(".") + 1) + formatMemberPath(step);
 
-/** Formats the rows as a table. If the reasons do not fit into a column, each reason is wrapped below its row. */
+/**
+ * Formats the table of failed steps. If the REASON column is too wide for the terminal, each reason is printed below
+ * its row instead.
+ */
 function layOutTable(rows: readonly FailureRow[], width: number): string {
   const widest = (column: keyof FailureRow): number =>
     Math.max(...rows.map((row) => displayWidth(row[column])));

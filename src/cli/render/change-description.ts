@@ -6,7 +6,8 @@ import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 
 /**
- * Lookup functions for the other resources that a plan explanation mentions, as in "because config will be updated".
+ * Callbacks that supply the name and planned action of a dependency, for phrases such as "because config will be
+ * updated".
  */
 export interface ChangeReasonLookups {
   readonly name: (address: string) => string;

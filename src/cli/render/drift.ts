@@ -26,12 +26,15 @@ import {
   selectComparedChanges,
 } from "./unrefreshed-hosts.ts";
 
-/** An instance whose object differs from the last applied state. */
+/** A resource instance that has drifted since the last apply. */
 export interface DriftedInstance {
   readonly change: PlannedChange;
   /** Whether the object was deleted from the host. If so, `changes` is empty. */
   readonly gone: boolean;
-  /** Whether the instance is configured but not in the state. If so, it was not read and `changes` is empty. */
+  /**
+   * Whether the resource is in the configuration but not in the state. Such a resource is not refreshed, so `changes`
+   * is empty.
+   */
   readonly missing: boolean;
   /** The mode from the instance's `drift` block. In `warn` mode, drift is reported but not reverted. */
   readonly mode: DriftMode;

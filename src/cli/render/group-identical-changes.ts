@@ -1,6 +1,6 @@
 /**
- * @module Folds identical changes on several hosts into one plan entry. Only the revision, ID, triggers and connection
- * settings may differ between the instances of an entry.
+ * @module Merges identical changes on several hosts into one plan entry. Attributes that are expected to vary by host
+ * (`id`, `revision`, `triggers` and `ssh`) are ignored in the comparison.
  */
 import { describeDataLoss } from "../../core/index.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
@@ -31,7 +31,7 @@ export interface GroupedPlanEntry {
   readonly reason: string;
   /** Additional lines about a move, an import, data loss or side effects. */
   readonly notes: readonly string[];
-  /** The steps of a replacement in execution order. The list is empty unless `replaceSteps` is set. */
+  /** The operations that make up a replacement, in execution order. The list is empty unless `replaceSteps` is set. */
   readonly steps: readonly string[];
   readonly block: readonly PlanOutputLine[];
 }
@@ -42,9 +42,9 @@ const perInstanceAttributes: ReadonlySet<string> = new Set(["revision", "id", "t
 const hostPlaceholder = "HOST";
 
 export interface ChangeGroupingOptions {
-  /** Whether each instance gets its own entry. */
+  /** Whether to show each resource instance separately instead of merging identical changes across hosts. */
   readonly expand: boolean;
-  /** Whether to list the individual steps of each replacement. Defaults to false. */
+  /** Whether to list the delete, create and update operations that make up each replacement. Defaults to false. */
   readonly replaceSteps?: boolean;
 }
 
@@ -55,8 +55,8 @@ interface ChangeGroupingContext extends ChangeGroupingOptions {
 }
 
 /**
- * Groups changes into plan entries, ordered by their first instance. Unchanged instances are omitted unless they are
- * moved or imported.
+ * Merges identical changes on different hosts into single entries, in plan order. Unchanged resources are omitted
+ * unless they are moved or imported.
  */
 export function foldChanges(
   changes: readonly PlannedChange[],
@@ -100,7 +100,7 @@ function createEntry(changes: readonly PlannedChange[], context: ChangeGroupingC
   };
 }
 
-/** The maximum number of side effects that are listed for one entry. */
+/** The maximum number of side effects, such as extra package removals, that the plan lists for one resource. */
 const maxListedSideEffects = 40;
 
 /**
@@ -141,7 +141,7 @@ const getEntrySteps = (
   { replaceSteps, all }: ChangeGroupingContext,
 ): readonly string[] => (replaceSteps ? listReplacementSteps(change, name, all) : []);
 
-/** Returns a key that is equal for all changes that can share a plan entry. */
+/** Returns a grouping key. Changes on different hosts that have the same key are shown as one plan entry. */
 function foldKey(change: PlannedChange, context: ChangeGroupingContext): string {
   const host = change.host!;
   const name = createHostRelativeNamer(host, context);
@@ -205,7 +205,10 @@ export function formatAddressWithoutHost({
   return ownKey === undefined ? resource : `${resource} (${quoteIfMultiLine(ownKey)})`;
 }
 
-/** Creates a function that formats addresses and omits the host for instances on the given host. */
+/**
+ * Creates a function that shortens the addresses of resources on `host` by dropping the host key. Other addresses are
+ * returned unchanged.
+ */
 const createHostRelativeNamer =
   (host: string, { all }: ChangeGroupingContext): ChangeReasonLookups["name"] =>
   (address) => {

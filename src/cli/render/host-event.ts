@@ -53,8 +53,8 @@ export function hostEventLine(event: HostEvent): string {
 }
 
 /**
- * Checks whether a request failed with multi-line output. The error message quotes only the last lines and refers to
- * `-v` for the rest.
+ * Checks whether a remote command failed with multi-line output. `-v` prints such output in full, because the error
+ * message includes only the last few lines.
  */
 const isLongFailure = (event: HostEvent): boolean =>
   event.kind === "answered" &&

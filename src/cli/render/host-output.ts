@@ -9,7 +9,7 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 
 /** The exit status and output of a command on one host. */
 export interface HostOutput {
-  /** The first circuit that includes the host. */
+  /** The name of the first `circuit` block that lists this host in its `hosts` argument. */
   readonly circuit: string;
   readonly host: string;
   /** The exit status, or undefined if the command did not run or its result is unknown. */

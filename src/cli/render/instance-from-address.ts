@@ -1,12 +1,13 @@
 /**
- * @module Derives the circuit, step and host of an instance from its address.
+ * @module Parses a resource address such as `conn3x_file.web__config["web1"]` into its circuit name (`web`), step
+ * (`config`) and host (`web1`).
  */
 import { getInstanceSubject, type InstanceIdentity } from "../../engine/index.ts";
 import { formatAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
 
 /**
- * Derives the circuit, step and host from an address that is no longer in the configuration, such as the source of a
- * move. Returns undefined if the address is invalid.
+ * Extracts the step, host and `circuit` block name from a resource address that is no longer in the configuration, such
+ * as the old address of a moved resource. Returns undefined if the address is invalid.
  */
 export function instanceFromAddress(
   address: string,

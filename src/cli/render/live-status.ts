@@ -18,7 +18,7 @@ const detailDelayMs = 3000;
 export class RunStatusRenderer {
   #reading = 0;
   #read = 0;
-  /** The number of reads in progress on each host. */
+  /** The number of resources that are still being refreshed on each host. */
   readonly #unread = new Map<string, number>();
   /** The addresses of the unfinished changes on each host. */
   readonly #left = new Map<string, Set<string>>();
@@ -112,7 +112,8 @@ export class RunStatusRenderer {
     const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(maxRunningLines, room - 2)));
     const more = running.length - shown.length;
     return [
-      // The heading must not wrap, or its first line would never be erased. Colours are added after it is truncated.
+      // Truncate the heading, because a line that wraps would not be fully erased on the next redraw. Add colours
+      // afterwards so that escape codes are not cut off.
       truncateToWidth(heading, width).replace(label, colors.bold).replace(failed, colors.red),
       ...shown.map(({ subject, at }) => truncateToWidth(runningText(subject, now - at), width)),
       ...(more > 0 && shown.length > 0 ? [truncateToWidth(`  and ${more} more`, width)] : []),

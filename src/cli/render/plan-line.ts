@@ -72,6 +72,9 @@ export function markColor(mark: ChangeSymbol, colors: Colors): (text: string) =>
 const noteColor = ({ topic }: LineAnnotation, colors: Colors): ((text: string) => string) =>
   topic === "replacement" ? colors.magenta : colors.dim;
 
-/** Formats a line as plain text with its mark in the first column, as in a unified diff. */
+/**
+ * Formats a plan line as plain text with its change symbol (such as `+` or `-`) in the first column, as in a unified
+ * diff.
+ */
 export const lineText = ({ mark, depth, text, note }: PlanOutputLine): string =>
   `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note.text}`}`.trimEnd();

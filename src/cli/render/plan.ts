@@ -35,15 +35,17 @@ type PlanFormat = Exclude<(typeof planFormats)[number], "markdown" | "html">;
 export interface PlanRenderOptions {
   readonly colors: Colors;
   readonly width: number;
-  /** Selects whether circuits are shown as steps and handlers or as the resources that they compile to. */
+  /**
+   * The output format. `circuits` shows steps and handlers, and `resources` shows the underlying Terraform resources.
+   */
   readonly format: PlanFormat;
-  /** Whether the instance on each host is shown separately. */
+  /** Whether to show each host separately instead of merging identical changes. */
   readonly expand: boolean;
-  /** Whether to list the individual steps of each replacement. Defaults to false. */
+  /** Whether to list the delete, create and update operations that make up each replacement. Defaults to false. */
   readonly replaceSteps?: boolean;
 }
 
-/** The maximum number of hosts that are listed by name for one entry. */
+/** The maximum number of host names that are listed under a change that applies to several hosts. */
 const maxListedHosts = 20;
 
 /** Renders all planned changes, followed by the summary line and the changes to outputs. */
@@ -148,7 +150,10 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
 
 const instanceCount = (count: number): string => `${count} ${count === 1 ? "instance" : "instances"}`;
 
-/** Returns the introduction of the resource blocks, with a legend of the marks that they use. */
+/**
+ * Renders the "Conn3x will perform the following actions" heading, with a legend of the change symbols that appear in
+ * the plan.
+ */
 function renderLegend(entries: readonly GroupedPlanEntry[], colors: Colors): string {
   const present = new Set(entries.map(({ changes }) => getActionMark(changes[0]!.decision)));
   const words: readonly [ChangeSymbol, string][] = [
@@ -188,7 +193,10 @@ function formatDeposedSuffix(changes: readonly PlannedChange[]): string {
   return changes.length === 1 ? ` (deposed object ${deposed})` : " (deposed objects)";
 }
 
-/** Returns the name of a folded entry, such as `conn3x_package.web__tools (curl) on 3 hosts`. */
+/**
+ * Returns the heading for a change that is identical on several hosts, such as `conn3x_package.web__tools (curl) on 3
+ * hosts`.
+ */
 function groupName(changes: readonly PlannedChange[]): string {
   return `${formatAddressWithoutHost(changes[0]!)} on ${formatHostCount(collectHosts(changes).size)}`;
 }
@@ -230,10 +238,13 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   );
 }
 
-/** Checks whether a resource that is being removed has nothing to delete on the host. A command is an example. */
+/**
+ * Checks whether removing a resource only affects the state, because there is nothing to delete on the host (as with a
+ * `command` step).
+ */
 export const hasNoHostObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
 
-/** Renders the "Changes to outputs" section. Returns an empty string if no output changes. */
+/** Renders the "Changes to outputs" section. Returns an empty string if all outputs are unchanged. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {
   const changed = outputs.filter(({ before, after }) => valuesDiffer(before, after));
   if (changed.length === 0) return "";

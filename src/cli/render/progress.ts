@@ -12,16 +12,19 @@ export interface ProgressOptions {
   /** Whether the output is an interactive terminal with live status lines. If so, start events are not printed. */
   readonly live: boolean;
   /**
-   * The planned effect of each change, keyed by address. If it is omitted, progress lines use the generic resource
-   * actions.
+   * The planned effect of each change, keyed by address. It enables labels such as "Adopted" or "Ran" instead of the
+   * generic "Created" or "Updated".
    */
   readonly effects?: ReadonlyMap<string, ChangeEffect>;
   /**
-   * The plan's output format. Progress lines show resource addresses for `resources`, and step names for `circuits`
-   * (the default).
+   * The plan's output format. Progress lines show resource addresses if it is `resources`. By default, they show step
+   * names.
    */
   readonly format?: "circuits" | "resources";
-  /** All resource instances in the plan. They are used to look up the display name of the step that caused a skip. */
+  /**
+   * All resource instances in the plan. When a step is skipped because another step failed, this list supplies the name
+   * of the failed step.
+   */
   readonly instances?: readonly EventSubject[];
 }
 
@@ -33,8 +36,8 @@ const startLabels: Record<ApplyAction, string> = {
   delete: "Deleting...",
 };
 /**
- * The progress labels for a resource that is removed from the state but kept on the host. `perhaps` is used if it is
- * not yet known whether it will be kept.
+ * The progress labels for a resource that is removed from the state but left on the host. The `perhaps` label is used
+ * if the resource may still turn out to be deleted from the host.
  */
 const forgetLabels = { true: "Removing from state...", perhaps: "Removing..." } as const;
 const completionLabels: Record<ApplyAction, string> = {
@@ -145,7 +148,10 @@ function describeCompletion(
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
-/** Checks whether an event deletes a handler's instance, which has no effect on the host (rule C9). */
+/**
+ * Checks whether an event deletes a handler resource. This only updates the state and does not affect the host (rule
+ * C9).
+ */
 const isHandlerDeletion = ({
   subject,
   action,
@@ -162,8 +168,8 @@ const isHandlerRun = ({
 }: Extract<Event, { kind: "apply_start" | "apply_complete" }>): boolean => isAction(subject) && runs;
 
 /**
- * Checks whether a resource is an action, such as `conn3x_service_action`. The check uses the resource type, because
- * actions can be declared as plain resources as well as handlers.
+ * Checks whether a resource has a handler type, such as `conn3x_service_action`. The check is based on the type name,
+ * because these types can also be used in plain `resource` blocks.
  */
 const isAction = ({ address }: EventSubject): boolean =>
   /^conn3x_\w+_action$/.test(parseAddress(address)?.type ?? "");
@@ -176,8 +182,8 @@ export function formatElapsed(elapsed: number): string {
 }
 
 /**
- * Creates a filter that detects redundant "skipped" progress lines. Skips that a failure caused are redundant because
- * the final failure table lists them. Other skips are deduplicated by reason.
+ * Creates a predicate that detects redundant "Not applied" progress lines. Steps that were skipped after a failure
+ * already appear in the final failure table. For any other cause, only the first line is needed.
  *
  * @returns a predicate that must be called with every event, in order
  */

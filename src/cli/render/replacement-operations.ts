@@ -1,6 +1,6 @@
 /**
- * @module Lists the operations of a replacement in execution order (rule U2). They delete the old object, create the
- * new object and update dependent resources.
+ * @module Lists the operations that make up a resource replacement, in execution order: deleting the old object,
+ * creating the new one and updating dependent resources (rule U2).
  */
 import type { PlannedChange } from "../../engine/index.ts";
 

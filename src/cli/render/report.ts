@@ -35,7 +35,7 @@ export interface RunReport {
   /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
   readonly listing: InstanceChangeList;
-  /** Sections of preformatted text, worded as on a terminal. */
+  /** Extra sections of preformatted text that follow the list of changes, such as "Outputs". */
   readonly appendices: readonly ReportAppendix[];
 }
 
@@ -43,7 +43,7 @@ export interface RunReport {
 export interface ReportAppendix {
   readonly title: string;
   readonly text: string;
-  /** Whether the appendix reports an error. */
+  /** Whether this section of the report contains an error message. */
   readonly isError?: boolean;
 }
 
@@ -100,7 +100,10 @@ export const failureReport = (): RunReport => ({
   appendices: [],
 });
 
-/** Creates a listing of the applied plan. Changes that did not go as planned show their actual result. */
+/**
+ * Builds the list of changes for an apply report. A change that failed or otherwise deviated from the plan shows its
+ * actual result.
+ */
 function resultListing(
   { changes }: Plan,
   outcome: ApplyOutcome,
@@ -134,7 +137,7 @@ function resultListing(
 export const diagnosticText = (diagnostic: Diagnostic): string =>
   renderDiagnostic(diagnostic, { ...plainStyle, width: 100 }).trim();
 
-/** Converts diagnostics to report appendices, with errors before warnings. */
+/** Converts each diagnostic to a titled section of the report, with errors before warnings. */
 export const diagnosticAppendices = (diagnostics: readonly Diagnostic[]): readonly ReportAppendix[] =>
   diagnostics
     .toSorted((a, b) => Number(b.severity === "error") - Number(a.severity === "error"))

@@ -52,8 +52,8 @@ export function renderResourceBlock(change: PlannedChange, formatter: ValueForma
 }
 
 /**
- * Returns a line for every non-null attribute of an object that is created, imported or deleted. The `ssh` block is
- * omitted because it only describes the connection and is the same for all steps of a circuit.
+ * Renders every non-null attribute of a resource that is created, imported or deleted. The `ssh` block is omitted,
+ * because the same connection settings would be repeated for every resource.
  */
 function renderWholeObject({ before, after, decision }: PlannedChange, style: DiffStyle): PlanOutputLine[] {
   const [object, mark] =
@@ -151,7 +151,10 @@ function blockDiff(
   return [line(1, "~", `${name} {`), ...entryDiffLines(old!, now!, path, 2, style), line(1, " ", "}")];
 }
 
-/** Checks whether a value is a nested block. Schemas have no attributes of object type, so every object is a block. */
+/**
+ * Checks whether a value is a nested block. Conn3x schemas never use object-typed attributes, so any object value is a
+ * block.
+ */
 const isBlock = ({ type }: Value): boolean => type.kind === "object";
 const isUnset = (value: Value | undefined): boolean => value === undefined || isNull(value);
 const compareByName = ([a]: readonly [string, Value], [b]: readonly [string, Value]): number =>

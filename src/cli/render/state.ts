@@ -12,7 +12,7 @@ import { defaultFormatter, isHidden } from "./value-lines.ts";
 export interface DisplayedInstance {
   /** The resource address, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
-  /** The display name, such as `web / config on web1`. Resources outside circuits have no title. */
+  /** The display name, such as `web / config on web1`. It is undefined for a plain `resource` block. */
   readonly title?: string | undefined;
   readonly type: string;
   readonly name: string;

@@ -31,8 +31,8 @@ export function textDiff(before: string, after: string, depth: number): PlanOutp
 }
 
 /**
- * Removes the mark from a diff line and makes trailing whitespace visible in a changed line, because it may be the only
- * difference.
+ * Strips the leading `+`, `-` or space from a diff line. In a changed line, trailing whitespace is made visible because
+ * it may be the only difference.
  */
 function revealTrailingWhitespace(marked: string): string {
   const text = marked.slice(1);

@@ -10,11 +10,11 @@ import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
 import { formatNameList } from "./change-description.ts";
 
-/** The sorted names of the hosts that were not completely read. */
+/** The sorted names of the hosts that were not fully refreshed during planning. */
 export interface UnrefreshedHosts {
-  /** The hosts on which no managed object was read. */
+  /** The hosts on which none of the resources were refreshed. */
   readonly fullyUnread: readonly string[];
-  /** The hosts on which only some managed objects were read. */
+  /** The hosts on which only some of the resources were refreshed. */
   readonly partlyUnread: readonly string[];
 }
 
@@ -69,8 +69,8 @@ function findUnreadAfterApply(
 }
 
 /**
- * Returns a sentence such as ` 1 of 2 hosts was not read: web2.` for the hosts that are still unread after an apply, or
- * an empty string.
+ * Returns a sentence such as ` 1 of 2 hosts was not read: web2.` for the hosts that neither the plan nor the apply
+ * could reach. Returns an empty string if all hosts were reached.
  */
 export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
   const wholly = [...collectHosts(findUnreadAfterApply(plan, outcome))].sort(compareText);
@@ -111,10 +111,7 @@ const formatUnreadSentence = (hosts: readonly string[], all: number, how: string
 export const collectHosts = (changes: readonly PlannedChange[]): Set<string> =>
   new Set(changes.flatMap(({ host }) => (host === undefined ? [] : [host])));
 
-/**
- * Returns a suffix such as ` on 3 hosts`. It is empty for a count of zero, which occurs if all resources are outside
- * circuits.
- */
+/** Returns a suffix such as ` on 3 hosts`, or an empty string if the count is zero. */
 export const formatOnHosts = (count: number): string => (count === 0 ? "" : ` on ${formatHostCount(count)}`);
 
 export const formatHostCount = (count: number): string => `${count} ${count === 1 ? "host" : "hosts"}`;

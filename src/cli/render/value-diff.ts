@@ -29,7 +29,9 @@ import {
   valueLines,
 } from "./value-lines.ts";
 
-/** The value formatter for a diff, together with the paths that get an annotation. */
+/**
+ * The formatting functions for a diff, plus the attribute paths to annotate with notes such as "forces replacement".
+ */
 export interface DiffStyle extends ValueFormatter {
   /** The paths that are annotated with "forces replacement". */
   readonly requiresReplace: readonly Path[];

@@ -22,8 +22,8 @@ export interface ValueFormatter {
 }
 
 /**
- * The position and mark of a rendered value, with the text before its first line (`name = `) and after its last line
- * (` -> null` or `,`).
+ * The layout of a value in a plan: its path, indentation and change symbol, plus a prefix such as `name = ` and a
+ * suffix such as ` -> null`.
  */
 export interface ValueLineLayout {
   readonly path: Path;
@@ -134,7 +134,7 @@ export const getEntries = ({ data }: Value): ReadonlyMap<string, Value> =>
 
 export const isMap = ({ type }: Value): boolean => type.kind === "map";
 
-/** Returns the path step that selects a name: a key for a map, or an attribute for an object. */
+/** Returns the path segment for `name`, which is a key if `value` is a map and an attribute otherwise. */
 export const toPathStep = (value: Value, name: string): PathStep =>
   isMap(value) ? { key: name } : { attribute: name };
 

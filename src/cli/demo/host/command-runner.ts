@@ -66,8 +66,8 @@ export function createCommandRunner(settings: ChannelCommandSettings): ChannelCo
 }
 
 /**
- * Connects a process to a channel. The exit status is sent when the process exits, and the channel ends when its output
- * streams close.
+ * Connects a child process to an SSH channel. The exit status is sent when the process exits, and the channel is closed
+ * once stdout and stderr have closed.
  */
 function connectStreams(child: ChildProcess, channel: ServerChannel): void {
   let open = true;
@@ -102,7 +102,7 @@ function connectStreams(child: ChildProcess, channel: ServerChannel): void {
     if (open) sender.end();
   });
   channel.on("close", () => {
-    // Like sshd, close the command's streams instead of killing it.
+    // When the SSH channel closes, close the command's pipes but do not kill the command. This matches sshd.
     open = false;
     child.stdin!.destroy();
     child.stdout!.destroy();

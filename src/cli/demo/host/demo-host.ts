@@ -40,7 +40,8 @@ export interface DemoHost {
   /** The private key for logging in, in OpenSSH format. */
   readonly privateKey: string;
   /**
-   * The absolute, resolved path of the temporary directory that serves as the host's home and contains all its files.
+   * The real path (with symlinks resolved) of the temporary directory that holds the demo host's files. It is also the
+   * home directory.
    */
   readonly root: string;
   /** The connection settings to pass to `resolveLogin`. */
@@ -130,7 +131,7 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
 /** The root directories of the demo hosts that are still open. */
 const roots = new Set<string>();
 
-/** Schedules a directory for removal in case the process exits without closing its host. */
+/** Registers a demo host's temporary directory for deletion on process exit, in case `close()` is never called. */
 function removeAtExit(root: string): void {
   if (roots.size === 0) process.once("exit", removeAll);
   roots.add(root);

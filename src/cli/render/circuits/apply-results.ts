@@ -24,8 +24,8 @@ export interface ChangeResult {
 type ApplyCompleteEvent = Extract<Event, { kind: "apply_complete" }>;
 
 /**
- * Records the events of an apply in order to detect where the apply deviated from its plan. Both the embedded engine
- * and external engines emit these events.
+ * Records apply events so that the actual result of each change can be compared with the plan. It works with the
+ * embedded engine as well as with OpenTofu and Terraform.
  */
 export class ApplyRecorder {
   /** The latest completion event of each instance, keyed by address. */

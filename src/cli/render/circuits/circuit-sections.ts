@@ -35,18 +35,23 @@ export interface CircuitSectionOptions {
 }
 
 /**
- * The maximum width of the host column. If the names do not fit, the row shows a count and the hosts are listed below
- * it.
+ * The maximum width of the hosts column in a plan, in characters. If the host names do not fit, the column shows a
+ * count and the names are listed on the next line.
  */
 const maxHostColumnWidth = 28;
-/** The maximum number of hosts that are listed below a row without `-expand`. */
+/** The maximum number of host names that the plan lists under a step, unless `-expand` is set. */
 const maxListedHosts = 20;
-/** The maximum number of diff variants that are shown for one row without `-expand`. */
+/** The maximum number of distinct diffs to show for a step whose diff varies by host, unless `-expand` is set. */
 const maxListedVariants = 5;
-/** The maximum number of side effects that are shown for one variant without `-expand`. */
+/**
+ * The maximum number of side effects, such as extra package removals, to list with each diff unless `-expand` is set.
+ */
 const maxListedSideEffects = 40;
 
-/** Renders a section for each circuit of a listing. Returns an empty string if there are no rows to show. */
+/**
+ * Renders the changed steps and handlers as text, under a heading for each `circuit` block. Returns an empty string if
+ * there is nothing to show.
+ */
 export function renderSections(listing: InstanceChangeList, options: CircuitSectionOptions): string {
   const sections = groupIntoSections(listing, options.expand).map((section) => ({
     section,
@@ -60,7 +65,10 @@ export function renderSections(listing: InstanceChangeList, options: CircuitSect
     .join("");
 }
 
-/** The width of the prefix before the name in a row, which consists of the indentation, the mark and a space. */
+/**
+ * The number of characters before the step name in a plan line: two spaces, the change symbol (such as `+`) and another
+ * space.
+ */
 const markWidth = 4;
 
 function renderSection(section: CircuitSection, layout: RowLayout, options: CircuitSectionOptions): string {
@@ -78,11 +86,14 @@ interface ColumnWidths {
 }
 
 interface RowLayout extends ColumnWidths {
-  /** Whether each row is a single line. */
+  /** Whether each step fits on a single line. If false, the hosts and the reason move to a second line. */
   readonly isTable: boolean;
 }
 
-/** Returns the widths of the columns. An unusually long cell extends beyond its column instead of widening it. */
+/**
+ * Computes the column widths of the plan table. Unusually long values are ignored, so they overflow instead of widening
+ * the whole column.
+ */
 function measureColumns(section: CircuitSection, width: number): ColumnWidths {
   const widest = (cells: readonly string[], most: number): number =>
     Math.max(0, ...cells.map(displayWidth).filter((cell) => cell <= most));
@@ -128,7 +139,7 @@ function nameAndSubject(row: StepRow, columns: ColumnWidths): string {
   return `${name}${pad(name, columns.name)}  ${sanitizeText(row.subject)}`;
 }
 
-/** Returns a row as one line of the table, without its mark. */
+/** Formats a step as one line of the plan table, without the leading change symbol such as `+`. */
 function tableLine(row: StepRow, section: CircuitSection, columns: ColumnWidths): string {
   const start = nameAndSubject(row, columns);
   const room = columns.name + 2 + columns.subject;
@@ -160,7 +171,8 @@ const wrapIndented = (text: string, indent: number, width: number): readonly str
   wrap(text, Math.max(20, width - indent)).map((line) => line.trimEnd());
 
 /**
- * Returns the hosts of a row as `web1 web2`, `all 12 hosts` or `all except web9`, or undefined if none of these fits.
+ * Formats the hosts that a step affects as `web1 web2`, `all 12 hosts` or `all except web9`. Returns undefined if the
+ * text is too wide for the hosts column.
  */
 function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | undefined {
   const names = collectHosts(changes);
@@ -178,7 +190,7 @@ function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | un
 const hostsCell = (row: StepRow, section: CircuitSection): string =>
   hostNames(row, section) ?? `${collectHosts(row.changes).size} of ${formatHostCount(section.hosts.size)}`;
 
-/** Returns the lines that list the hosts of a row if their names did not fit into the host column. */
+/** Returns extra lines that list a step's hosts when the names are too long for the hosts column of the plan. */
 function hostLines(
   row: StepRow,
   section: CircuitSection,
@@ -232,8 +244,8 @@ function renderVariantBody(
 }
 
 /**
- * Renders one diff line in the colour of its mark. Text that exceeds the width continues on indented lines without a
- * mark.
+ * Renders one diff line, coloured by its change symbol (`+`, `-` or `~`). Long text wraps onto indented continuation
+ * lines.
  */
 function renderDiffLine(
   { mark, depth, text, note }: PlanOutputLine,

@@ -1,8 +1,11 @@
-/** @module Defines the states in which an instance can be displayed, and the symbol, label and colour of each state. */
+/**
+ * @module Defines the statuses that plans and reports show for a resource, such as "created" or "failed", with a
+ * symbol, label and colour for each.
+ */
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import type { ChangeStatus } from "./apply-results.ts";
 
-/** The state that is displayed for an instance: its planned effect, its apply result or its drift status. */
+/** The status shown for a resource instance in a plan, an apply result or a drift report. */
 export type InstanceDisplayStatus =
   | ChangeEffect
   | Exclude<ChangeStatus, "done">
@@ -14,7 +17,7 @@ export interface StatusAppearance {
   readonly mark: string;
   readonly label: string;
   readonly color: "green" | "yellow" | "red" | "magenta" | "cyan" | "plain";
-  /** Whether an instance in this state makes its host count as changed or drifted in the summary. */
+  /** Whether this status counts towards the host total in summaries such as `3 of 12 hosts will change`. */
   readonly counts: boolean;
 }
 
@@ -54,6 +57,6 @@ const plannedLabels: Readonly<Partial<Record<InstanceDisplayStatus, string>>> = 
   recorded: "to update in the state only",
 };
 
-/** Returns the label of a state before the apply, such as `to create` instead of `created`. */
+/** Returns the label that a plan uses for a status, such as `to create` instead of `created`. */
 export const plannedLabel = (state: InstanceDisplayStatus): string =>
   plannedLabels[state] ?? stateAppearances[state].label;

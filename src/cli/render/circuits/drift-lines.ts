@@ -1,4 +1,4 @@
-/** @module Renders the expected and actual values below the row of a step that has drifted. */
+/** @module Renders the expected and actual values of a drifted resource in a drift report. */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
@@ -71,10 +71,10 @@ function omitDerivedChanges(
 }
 
 /**
- * Returns a line that names the missing and extra elements of a list whose length has changed. A comparison by position
- * would report every element after a missing one as changed.
+ * Describes drift in a list whose length has changed by naming the missing and extra elements. Comparing by index would
+ * be misleading, because one missing element shifts all later elements.
  *
- * @returns undefined if the changes do not describe such a list
+ * @returns undefined if the drift is not a change in the length of a list
  */
 function renderListDifference(name: string, changes: readonly PropertyChange[]): PlanOutputLine | undefined {
   if (!changes.every(({ path }) => /^\w+\[\d+\]$/.test(formatPath(path)))) return undefined;
@@ -111,7 +111,8 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   const [expected, found] = [before, after].map(formatInlineValue);
   if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
   const [first, ...rest] = settingLines(name, before, after, false);
-  // Add a legend, because this diff goes from the expected to the actual value, which is the reverse of a plan.
+  // Add a legend, because `+` lines here show the value found on the host, whereas in a plan they show the desired
+  // value.
   return first === undefined
     ? []
     : [first.text === name ? { ...first, note: { text: "(- expected, + found)" } } : first, ...rest];

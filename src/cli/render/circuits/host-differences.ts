@@ -33,8 +33,8 @@ export function describeHostDifferences(
   const sensitive = [expected, found].flatMap((object) =>
     [...getEntries(object)].flatMap(([key, value]) => (key !== "ssh" && containsAnyMark(value) ? [key] : [])),
   );
-  // Use the provider's drift description only if no setting is sensitive. The provider cannot see sensitivity marks, so
-  // its description could contain a secret.
+  // Use the provider's drift description only if none of the settings are sensitive. The provider does not know which
+  // values are sensitive, so its description could leak a secret.
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
   const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
   const shown = (object: Value) => ({ ...toRedactedObject(object), ...placeholders });

@@ -1,6 +1,6 @@
 /**
- * @module Renders the table of apply results per host. It is shown after a rollout, and when the apply did not finish
- * on every host.
+ * @module Renders a table with the apply result for each host. It is shown if the hosts were updated in batches, or if
+ * the apply did not finish on every host.
  */
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
@@ -12,7 +12,8 @@ import { formatCompletedCounts } from "./summary-counts.ts";
 
 export interface HostResults {
   /**
-   * The rendered table, in which hosts with the same result share a row. It is empty if the summary line is sufficient.
+   * The rendered table, in which hosts with the same result share a row. It is empty if there is only one host, or if
+   * all hosts finished and batches were not used.
    */
   readonly table: string;
   /** The hosts in the table on which the apply never started. */

@@ -12,15 +12,17 @@ import { toPlain } from "../../../values/plain-data.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
-/** Returns a one-line title for the object that a change affects. The title never contains sensitive values. */
+/**
+ * Returns a title such as `file /etc/web.conf` for the resource that is being changed. Sensitive values are redacted.
+ */
 export function objectTitle({ type, before, after, deposed, decision }: PlannedChange): string {
   const kind = kinds.get(type);
   const name = kind?.name ?? type.replace(/^[^_]*_/, "");
   // In a drift report, `after` holds the actual values, but the title should use the expected ones.
   const isDriftReport = decision.action === "none" && decision.drift.length > 0;
   const object = toRedactedObject(isNull(after) || isDriftReport ? before : after);
-  // The title is normally built from the resource's settings. Fall back to the ID if the resource has no settings,
-  // because it exists neither on the host nor in the configuration.
+  // Build the title from the resource's settings. Fall back to the ID if the settings are unavailable because the
+  // resource is gone from both the host and the configuration.
   const hasSettings = Object.keys(object).length > 0;
   const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
   const text = id === name || id === "" ? name : `${name} ${id}`;

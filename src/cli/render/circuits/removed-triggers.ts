@@ -1,7 +1,7 @@
 /**
- * @module Finds the deleted steps that cause a handler to run, so that the plan can name them. These steps are no
- * longer in the configuration, so their `revision` values are matched against the handler's `triggers` in the prior
- * state.
+ * @module Finds the deleted steps that cause a handler to run, so that the plan can name them. They are no longer in
+ * the configuration, so the lookup uses the prior state, where the handler's `triggers` contain the `revision`
+ * attribute of each notifying step.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { getPath, isElements, isEntries } from "../../../values/nested-values.ts";
@@ -30,7 +30,10 @@ export function createRemovedTriggerFinder(
   };
 }
 
-/** Flattens a `triggers` value into its revisions. Modules and steps with `for_each` contribute nested collections. */
+/**
+ * Flattens a nested `triggers` value into a list of scalars. The value is nested if a handler is notified by a module
+ * or by a step with `for_each`.
+ */
 const collectLeafValues = ({ data }: Value): readonly unknown[] =>
   isElements(data) || isEntries(data) ? [...data.values()].flatMap(collectLeafValues) : [data];
 

@@ -26,7 +26,7 @@ const verbs = {
 
 /** The context that is needed to describe the action in one row of a plan. */
 export interface PlanRowContext {
-  /** Returns the name of another instance within the circuit, such as `config`. */
+  /** Returns the short step name for a resource address, such as `config`. */
   readonly name: (address: string) => string;
   /** The names of the deleted steps that used to trigger this step or handler. */
   readonly removed: readonly string[];
@@ -34,8 +34,8 @@ export interface PlanRowContext {
 }
 
 /**
- * Returns the last column of a row: the action and its reason, followed by any notes about data loss, moves and
- * imports.
+ * Returns the text in the last column of the plan table: the action and its reason, followed by any notes about data
+ * loss, moves and imports.
  */
 export function describeRowAction(
   change: PlannedChange,
@@ -56,7 +56,10 @@ export function describeRowAction(
   return clauses.join("; ");
 }
 
-/** Returns the origin of a moved instance: `host a`, `step old`, `step old on host a`, or its former address. */
+/**
+ * Describes where a resource was moved from, such as `host web1`, `step old` or `step old on host web1`. Falls back to
+ * the previous address.
+ */
 function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
   const old = instanceFromAddress(movedFrom);
   if (old === undefined) return movedFrom;
@@ -163,14 +166,14 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
     first !== undefined && "attribute" in first && kind.shown?.hidden?.includes(first.attribute) === true;
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
-    // Drop a reason that mentions only internal settings. If the change has no other reason, keep it but omit the
-    // setting names.
+    // Hide a change reason that refers only to internal settings. If it is the only reason, show it without the setting
+    // names.
     if (paths.length > 0 && paths.every(isHidden))
       return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
     const written = paths.filter((path) => isWritten(path) && !isHidden(path));
     if (reason.kind === "drift") {
-      // Do not name a drifted attribute in the plan row if a readable description of its drift is printed below the
-      // row.
+      // Leave a drifted attribute out of the one-line reason if the plan describes its drift in detail on the following
+      // lines.
       const described = findRevertedDifferences(change, change.before);
       return [{ ...reason, paths: written.filter((path) => !described.has(getRootName(path))) }];
     }

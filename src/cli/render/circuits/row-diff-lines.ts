@@ -31,11 +31,14 @@ import {
 import { renderSourceFileDiff } from "./source-file-diff.ts";
 import { isWithheldByImport, renderUnstoredDifferences } from "./unstored-differences.ts";
 
-/** The settings that configure the connection or the engine instead of describing the managed object. */
+/**
+ * The meta-arguments and bookkeeping attributes that are left out of diffs, because they do not describe anything on
+ * the host.
+ */
 const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
 
 /**
- * Returns the lines that appear below the row of a planned change.
+ * Returns the diff or content preview that the plan prints under a changed step.
  * @param expand whether to show new file contents, scripts and details in full
  */
 export function renderRowBody(
@@ -71,7 +74,7 @@ export function renderRowBody(
   }
 }
 
-/** The maximum number of kind-specific detail lines that are shown without `-expand`. */
+/** The maximum number of extra detail lines that a resource type can add to the plan, unless `-expand` is set. */
 const maxDetailLines = 20;
 
 function detailLines(
@@ -89,8 +92,8 @@ function detailLines(
 }
 
 /**
- * Renders the diff for a replacement whose new object, such as a file at the new path, already exists on the host and
- * will be adopted.
+ * Renders the diff for a replacement that takes over something already on the host. For example, a file's `path`
+ * changes and a file already exists at the new path.
  */
 function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLine[] {
   if (change.decision.found !== "different") return [];
@@ -135,7 +138,8 @@ function renderChangedSettings(
   const differing = settings.filter(
     (name) => valuesDiffer(old.get(name), now.get(name)) && !isComputedOnApply(name),
   );
-  // Drift in a file that is generated from the settings appears only in the `rendered` attribute.
+  // Some resources generate a file from their settings. A manual edit to that file changes only the `rendered`
+  // attribute, so show that attribute's diff.
   if (differing.length === 0 && valuesDiffer(old.get("rendered"), now.get("rendered")))
     differing.push("rendered");
   // Skip the file diff for a replacement. `renderAdoptedReplacement` shows the content that will be overwritten.
@@ -218,11 +222,13 @@ const listElementNames = (list: Value | undefined): readonly string[] =>
     : [];
 
 /**
- * Returns the lines for a new object: its short settings on one line, followed by a preview of each multi-line setting.
+ * Renders the settings of a resource that will be created. Short values share one line, and each multi-line value is
+ * previewed below it.
  */
 function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   const kind = kinds.get(change.type);
-  // Computed settings are only read from the host when the object is created, so there is no value to show.
+  // Hide computed settings that are still unknown. Their values will be read from the host after the resource is
+  // created.
   const isComputedOnApply = (name: string, value: Value): boolean =>
     isUnknown(value) && kind?.schema.attributes[name]?.computed === true;
   const identitySettings = new Set<string>(
@@ -247,7 +253,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
   return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
 }
 
-/** Returns the lines of a multi-line command or script, which does not fit into its row. */
+/** Returns a preview of a multi-line command or script, which the plan prints under the step's name. */
 function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   return ["run", "script"].flatMap((name) => {
     const value = getEntries(change.after).get(name);

@@ -33,11 +33,11 @@ export interface InstanceChangeList {
   readonly describe: (change: PlannedChange, expand: boolean) => InstanceDescription;
   /** The verb that follows a count of hosts: `will change`, `changed` or `drifted`. */
   readonly verb: string;
-  /** Set if the listing shows the results of an apply. */
+  /** True if the list describes the results of an apply rather than a plan. */
   readonly isApplied?: true;
 }
 
-/** One distinct diff within a plan row, with its side effects and the per-host changes that produce it. */
+/** A diff that one or more hosts share for a step. A step has several variants if its diff differs between hosts. */
 export interface RowDiffVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
   readonly changes: readonly PlannedChange[];
 }
@@ -49,23 +49,26 @@ export interface StepRow {
   readonly state: InstanceDisplayStatus;
   readonly subject: string;
   readonly why: string;
-  /** The changes that the row covers, in plan order. There is always at least one. */
+  /** The per-host changes that were merged into this plan row, in plan order. The list is never empty. */
   readonly changes: readonly PlannedChange[];
   readonly variants: readonly RowDiffVariant[];
 }
 
-/** The part of a plan or report that shows one circuit. */
+/** The section of a plan or report that lists the changed steps and handlers of one `circuit` block. */
 export interface CircuitSection {
-  /** The name of the circuit, such as `web` or `module.site["a"].web`. */
+  /** The name of the `circuit` block, including any module path, such as `web` or `module.site["a"].web`. */
   readonly circuit: string;
-  /** The hosts of the circuit that appear in the plan. */
+  /** The names of all hosts in this section of the plan, including unchanged hosts. */
   readonly hosts: ReadonlySet<string>;
   /** The count of affected hosts, such as `3 of 12 hosts will change`. */
   readonly tally: string;
   readonly rows: readonly StepRow[];
 }
 
-/** Creates a listing that describes each planned change in the given tense. */
+/**
+ * Pairs the planned changes with a function that describes each one, in the future tense for a plan or the past tense
+ * for an apply report.
+ */
 export function createPlanListing(
   changes: readonly PlannedChange[],
   tense: ActionVerbTense = "future",
@@ -91,7 +94,7 @@ export function createPlanListing(
   return { changes, describe, verb: "will change" };
 }
 
-/** Describes an instance that has no changes or was not read. */
+/** Returns a blank description for a resource instance that is unchanged or was not refreshed. */
 export const describeUnchanged = ({ unread }: PlannedChange): InstanceDescription => ({
   state: unread ? "unread" : "none",
   why: "",
@@ -101,15 +104,19 @@ export const describeUnchanged = ({ unread }: PlannedChange): InstanceDescriptio
 
 const statesWithoutRow: ReadonlySet<InstanceDisplayStatus> = new Set(["none", "unread", "left_out"]);
 
-/** Returns the title of the section that a change belongs to, which is normally the name of its circuit. */
+/**
+ * Returns the heading under which the plan lists a change. This is the name of the enclosing `circuit` block, if there
+ * is one.
+ */
 export const getSectionTitle = ({ circuit }: PlannedChange): string =>
   circuit ?? "Resources outside circuits";
 
 /**
- * Groups the changes of a listing into one section per circuit. Unchanged, unread and skipped instances are omitted.
+ * Groups changes into one output section per `circuit` block. Resources that are unchanged, skipped or not refreshed
+ * are omitted.
  *
- * @param expand whether each instance gets its own row
- * @returns the sections and their rows, ordered by their first instance
+ * @param expand whether to show each host separately instead of merging identical changes
+ * @returns the sections, in plan order
  */
 export function groupIntoSections(
   { changes: all, describe, verb }: InstanceChangeList,
@@ -184,7 +191,10 @@ export function getVariantKey({ body, sideEffects }: InstanceDescription): strin
 
 type PlanRowNameFormatter = (change: PlannedChange) => string;
 
-/** Returns a function that names the rows of one circuit. A handler that shares its name with a step gets a suffix. */
+/**
+ * Creates a function that returns the name to show for a step or handler in the plan. If a handler has the same name as
+ * a step, ` (handler)` is appended.
+ */
 export function createRowNamer(changes: readonly PlannedChange[]): PlanRowNameFormatter {
   const steps = new Set(changes.flatMap(({ role, member }) => (role === "step" ? [member] : [])));
   return (change) => {
@@ -200,8 +210,8 @@ const formatStepName = ({ member, name, ownKey }: PlannedChange): string =>
   withKey(formatMemberPath(member ?? name), ownKey);
 
 /**
- * Returns the name to use when a plan row mentions another step, as in "because config will change". The name includes
- * the circuit if that step is in a different circuit.
+ * Returns the name by which the plan refers to another step, as in "because config will change". A step from a
+ * different `circuit` block is prefixed with that block's name, as in `db.config`.
  */
 function formatRelativeName(
   change: PlannedChange,

@@ -28,11 +28,12 @@ function describeSelection({ steps, hosts }: SelectionCoverage): string {
   return ` Selected ${steps.chosen} of ${steps.all} ${steps.all === 1 ? "step" : "steps"}${where}.`;
 }
 
-/** The maximum number of rollout batches that are listed by host name. */
+/** The maximum number of host batches that the plan lists for a rolling update. Further batches are only counted. */
 const maxListedBatches = 5;
 
 /**
- * Returns a line for each circuit that has several batches, such as `Rollout order for web: web3, then web1 and web2.`
+ * Renders the order in which batches of hosts will be updated, such as `Rollout order for web: web3, then web1 and
+ * web2.`
  */
 export function renderRolloutOrder({ rollouts = [] }: Plan, width: number): string {
   const lines = rollouts.flatMap(({ circuit, batches }) => {

@@ -1,4 +1,7 @@
-/** @module Renders the value of one setting, or a change to that value, in the `circuits` plan format. */
+/**
+ * @module Renders the value of one setting, or a change to that value, for the default plan output
+ * (`-format=circuits`).
+ */
 
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
@@ -115,7 +118,10 @@ export const renderHiddenContent = (placeholder: string): PlanOutputLine =>
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");
 
-/** Returns the lines of a string with the given mark. Long content is truncated unless `expand` is true. */
+/**
+ * Splits text into plan lines that are prefixed with `mark` (`+` or a space). Long text is truncated unless `expand` is
+ * true.
+ */
 export function textLines(text: string, mark: "+" | " ", expand: boolean): PlanOutputLine[] {
   const lines = (text.endsWith("\n") ? text.slice(0, -1) : text).split("\n");
   const more = expand ? 0 : lines.length - maxPreviewLines;

@@ -21,8 +21,8 @@ export function renderSourceFileDiff(change: PlannedChange): readonly PlanOutput
   const { contents } = change.decision;
   if (contents === undefined || nullToUndefined(getEntries(after).get("source")) === undefined)
     return undefined;
-  // Use the `sha256` attribute to detect secret content. It inherits the sensitive mark from the settings that it is
-  // computed from.
+  // Treat the content as secret if its `sha256` attribute is sensitive. The hash is sensitive whenever one of its
+  // inputs is.
   const hashes = [before, after].flatMap((object) => getEntries(object).get("sha256") ?? []);
   const wasSecret =
     typeof getEntries(before).get("secret_intact")?.data === "boolean" &&

@@ -12,7 +12,7 @@ import type { ChangeResult } from "./apply-results.ts";
 import { plannedLabel, stateAppearances } from "./display-states.ts";
 import { describeCoverage } from "./run-scope.ts";
 
-/** The effects that have their own count in the summary line, in display order. */
+/** The change types that are counted separately in the summary line, in display order. */
 const countedEffects: readonly ChangeEffect[] = [
   "new",
   "taken_over",
@@ -32,13 +32,13 @@ interface SummaryLineOptions {
 
 const heading = "Plan:";
 
-/** Returns the last paragraph of a plan, with its heading. */
+/** Renders the `Plan: ...` summary at the end of a plan, wrapped to the terminal width. */
 export const renderPlanSummary = (plan: Plan, { colors, width }: SummaryLineOptions): string =>
   wrap(`${heading} ${formatPlanCounts(plan)}`, width)
     .join("\n")
     .replace(heading, colors.bold);
 
-/** Returns the counts of a plan in one line, without the heading. */
+/** Returns the text of the plan summary line, without the `Plan:` prefix. */
 export const formatPlanCounts = (plan: Plan): string =>
   `${formatChangeCounts(plan.changes)}${describeCoverage(plan)}`;
 
@@ -63,7 +63,7 @@ export const formatCompletedCounts = (results: readonly ChangeResult[]): string 
 
 type ChangeWithEffect = Pick<ChangeResult, "change" | "effect">;
 
-/** The words that differ between the counts of a plan and those of an apply. */
+/** The wording of the summary line, which differs between a plan ("to import") and an apply ("imported"). */
 interface SummaryWording {
   readonly change: string;
   readonly import: string;

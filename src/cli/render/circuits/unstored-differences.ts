@@ -16,9 +16,9 @@ export const renderSecretDrift = (name: string): PlanOutputLine =>
   line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
- * Checks whether a write-only setting appears to have changed only because of an import. To avoid downloading a
- * potential secret, an import records the file's content as write-only. If the configuration does not use that setting,
- * the plan must not report it as edited.
+ * Checks whether a write-only setting looks changed only because the resource was imported. An import does not download
+ * a file that may be secret, and records it as if `secret_content` were set. The plan must not report that as a
+ * configuration change.
  */
 export function isWithheldByImport({ type, before, after, decision }: PlannedChange, name: string): boolean {
   const intactAttribute = kinds.get(type)?.schema.attributes[name]?.writeOnly;
@@ -30,9 +30,9 @@ export function isWithheldByImport({ type, before, after, decision }: PlannedCha
 }
 
 /**
- * Returns a line for each write-only secret or local source file that differs from its copy on the host.
+ * Returns a plan line for each write-only secret or local source file that differs from its copy on the host.
  *
- * @param shown the settings that already have a line
+ * @param shown the settings that the plan already shows as changed, which are skipped
  */
 export function renderUnstoredDifferences(
   { attributes }: ResourceSchema,

@@ -24,7 +24,10 @@ import { lineText } from "../plan-line.ts";
 export interface HtmlReportData {
   readonly states: readonly (StatusAppearance & { readonly name: string })[];
   readonly texts: readonly string[];
-  /** The diffs, each as a list of indices into `texts`. The first character of each line is its mark. */
+  /**
+   * The diffs, each stored as a list of indices into `texts`. Every diff line starts with its change symbol, such as
+   * `+` or `-`.
+   */
   readonly bodies: readonly (readonly number[])[];
   readonly circuits: readonly {
     readonly name: string;
@@ -51,7 +54,7 @@ type HostStepCell = readonly [
 
 /** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
 const maxDiffBytes = 9_000_000;
-/** The maximum size, in bytes, of one line index in a diff's JSON. It is used to estimate the page size. */
+/** The estimated number of bytes that each diff line adds to the page for its index into the string table. */
 const indexBytes = 7;
 const omittedDiffNotice = [
   "  This diff is omitted to keep the page small. Use -limit to select fewer hosts.",

@@ -22,8 +22,8 @@ const style = pageStyle + circuitStyle;
 /** The maximum number of characters in a block of preformatted text. */
 const maxPreformattedLength = 300_000;
 /**
- * The number of diagnostics that are shown separately. The rest are collapsed into one notice so that the matrix stays
- * visible.
+ * The number of errors and warnings that are shown individually. The rest are collapsed into one notice so that they do
+ * not push the results off the screen.
  */
 const maxSeparateDiagnostics = 4;
 

@@ -1,8 +1,8 @@
 /**
- * @module Renders a plan, drift report or apply result as Markdown for a pull request comment. Each circuit has a
- * table, followed by collapsible diffs.
+ * @module Renders a plan, drift report or apply result as Markdown for a pull request comment. The comment contains
+ * tables of the changed steps, followed by collapsible diffs.
  *
- * GitHub limits a comment to 65,536 characters, so parts that do not fit are omitted and listed by name.
+ * GitHub limits a comment to 65,536 characters, so sections that do not fit are omitted and listed by name.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -23,15 +23,18 @@ import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 const maxCommentBytes = 60_000;
 /** The combined size limit for all tables, in bytes. The rest of the pull request comment is left for the diffs. */
 const maxTotalTableBytes = 40_000;
-/** The minimum number of bytes that each table may use, regardless of the number of tables. */
+/** The minimum size budget for each table, in bytes. It applies when the total budget is split among many tables. */
 const minTableBytes = 1_000;
-/** The number of bytes reserved for the notice about omitted parts. */
+/**
+ * The number of bytes reserved for the closing notice that lists the sections that did not fit into the pull request
+ * comment.
+ */
 const omissionNoticeBytes = 4_000;
 /** The maximum number of hosts that are listed by name in a table cell. */
 const maxListedHosts = 12;
-/** The maximum number of omitted parts that are listed by name. */
+/** The maximum number of section names in the "Omitted to fit the size limit" notice. */
 const maxListedOmissions = 10;
-/** The maximum length of the name of an omitted part, in characters. */
+/** The maximum length, in characters, of a section name in the "Omitted to fit the size limit" notice. */
 const maxOmittedNameLength = 40;
 
 /**
@@ -111,7 +114,10 @@ function rowParts(section: CircuitSection): readonly MarkdownReportSection[] {
 const formatRowTitle = ({ state, name, subject }: StepRow): string =>
   `${stateAppearances[state].mark} ${name}: ${subject}`;
 
-/** Returns the collapsible diff for a row, or an empty list if the row has no diff and no side effects. */
+/**
+ * Returns a collapsible Markdown section with a step's diff, or an empty list if there are no diff lines or side
+ * effects to show.
+ */
 function rowPart(section: CircuitSection, row: StepRow, title: string): readonly MarkdownReportSection[] {
   const variants = row.variants.filter(({ body, sideEffects }) => body.length > 0 || sideEffects.length > 0);
   if (variants.length === 0) return [];
@@ -129,7 +135,10 @@ const variantLines = ({ body, sideEffects }: RowDiffVariant): readonly string[] 
   ...body.map(diffLine),
 ];
 
-/** Formats a line for a `diff` code block, in which syntax highlighters expect `!` as the mark of a changed line. */
+/**
+ * Formats a line for a `diff` code block. A leading `~` becomes `!`, which syntax highlighters recognize as a changed
+ * line.
+ */
 const diffLine = (line: PlanOutputLine): string => lineText(line).replace(/^~/, "!");
 
 const appendixPart = ({ title, text }: ReportAppendix): MarkdownReportSection => ({
