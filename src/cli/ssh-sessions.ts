@@ -11,7 +11,7 @@ import { type InterruptController, listenForInterrupts } from "./terminal/interr
 import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/secret-prompts.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
-/** The connections of a command, with its interrupt handling. */
+/** The SSH sessions and provider that a CLI command uses, together with its Ctrl-C handler. */
 export interface CommandSshSessions extends HostConnections {
   readonly interrupts: InterruptController;
 }
@@ -37,7 +37,8 @@ export async function withSessions<T>(
     provider.stop();
     await sessions.close();
   });
-  // No host is being changed during the reading phase, so an interrupt can close the sessions immediately.
+  // While the command is only reading from hosts, it is safe to close the SSH sessions as soon as the user presses
+  // Ctrl-C.
   interrupts.signal.addEventListener("abort", () => {
     if (interrupts.phase() === "reading") void sessions.close();
   });
@@ -77,7 +78,10 @@ export async function preparePoolOptions(
   return isLogProblem(log) ? { problem: log } : { pool: { ...secrets, ...log } };
 }
 
-/** Returns the pool option that reports login warnings as diagnostics. */
+/**
+ * Returns the `warn` callback for the SSH session pool. It reports warnings, such as an ignored ssh_config setting, as
+ * diagnostics.
+ */
 export function createWarningHandler(report: (diagnostics: readonly Diagnostic[]) => void): {
   readonly warn: (warning: LoginWarning) => void;
 } {

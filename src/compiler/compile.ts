@@ -157,7 +157,10 @@ function mergeDeclarations(
   };
 }
 
-/** Reports invalid references. `reportNew` ignores a diagnostic if its source position already has one. */
+/**
+ * Reports invalid references. `reportNew` skips source locations that already have a diagnostic, to avoid duplicate
+ * errors.
+ */
 function checkReferences(
   declared: DeclaredObjects,
   skipped: SkippedDeclarations,
@@ -186,8 +189,8 @@ function suppressFollowUpErrors(
 }
 
 /**
- * Wraps `report` to drop errors about unknown circuits, because the circuit may have been skipped after an earlier
- * error.
+ * Wraps `report` to drop errors about references to unknown `circuit` blocks. The block may exist but have been skipped
+ * after an earlier error.
  */
 const suppressUnknownCircuits =
   (report: DiagnosticCallback): DiagnosticCallback =>
@@ -242,7 +245,7 @@ function indexByName<T extends { readonly range: SourceRange }>(
   return found;
 }
 
-/** Sorts items by file and position, so that a circuit's steps stay in the order in which they were written. */
+/** Sorts items by file and position, so that steps stay in the order in which they were written. */
 const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
   items: readonly T[],
   files: readonly SourceFile[],
@@ -255,7 +258,8 @@ const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
 const positionKey = ({ range }: Diagnostic): string => `${range?.file.name}:${range?.start}`;
 
 /**
- * Deduplicates diagnostics. An error in a circuit-level setting would otherwise be repeated for every step and handler.
+ * Removes duplicate diagnostics. For example, an error in a shared `ssh` block would otherwise be repeated for every
+ * step that inherits it.
  */
 function deduplicateDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const seen = new Map<string, Diagnostic>();

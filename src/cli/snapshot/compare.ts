@@ -12,7 +12,10 @@ import { getEntries } from "../render/value-lines.ts";
 export interface SnapshotDifference {
   readonly address: string;
   readonly status: "added" | "removed" | "changed";
-  /** For a changed instance, the differing settings in the snapshot (`before`) and in the plan (`after`). */
+  /**
+   * The settings that differ, with their values in the snapshot (`before`) and the plan (`after`). Set only if the
+   * status is `changed`.
+   */
   readonly sides?: { readonly before: Value; readonly after: Value };
 }
 

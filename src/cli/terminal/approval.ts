@@ -13,7 +13,8 @@ export interface ApprovalPrompt {
 }
 
 /**
- * Prompts for approval and returns whether the user entered "yes". Otherwise, it prints that the command was cancelled.
+ * Prompts for approval and returns true if the user enters "yes". For any other response, prints that the command was
+ * cancelled.
  * @param signal cancels the prompt
  */
 export async function promptForApproval(

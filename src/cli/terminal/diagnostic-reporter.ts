@@ -1,6 +1,6 @@
 /**
- * @module Deduplicates diagnostics, which can arrive as events, with the plan, and at the end of a run. It also merges
- * warnings that several hosts share.
+ * @module Prints each diagnostic only once, even though the engine may report it during the run, with the plan and
+ * again at the end. Identical warnings from several hosts are merged.
  */
 import { isHostLevelDiagnostic } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -72,9 +72,9 @@ function withoutDetail(diagnostic: Diagnostic): Diagnostic {
 }
 
 /**
- * Deduplicates warnings across hosts. Warnings are merged if they report the same host-level failure, or have the same
- * message and source location. The merged warning is that of the first host alphabetically, followed by a list of the
- * other hosts. Errors are never merged.
+ * Merges warnings from different hosts if they report the same host-level failure, or have the same message and source
+ * location. The result shows the warning for the alphabetically first host and lists the other hosts. Errors are never
+ * merged.
  */
 export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const groups = new Map<string, Diagnostic[]>();

@@ -16,7 +16,10 @@ export type CommandPhase = "reading" | "prompting" | "acting" | "waiting";
 export interface InterruptController {
   /** A signal that is aborted by the first interrupt. */
   readonly signal: AbortSignal;
-  /** Sets the current phase of the run. The initial phase is `reading`. */
+  /**
+   * Sets the current phase, such as `prompting`, which determines the message that Ctrl-C prints. The initial phase is
+   * `reading`.
+   */
   enter(phase: CommandPhase): void;
   phase(): CommandPhase;
   /** Removes the signal handlers. */

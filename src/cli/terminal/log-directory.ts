@@ -45,8 +45,8 @@ const append = (path: string, text: string): void =>
   });
 
 /**
- * Reserves a safe, unique file name for a host. Hosts outside circuits are named by their address, which can contain
- * any character.
+ * Reserves a safe, unique log file name for a host. The name must be sanitized because it may be a user-supplied
+ * address, which can contain any character.
  */
 function claimName(host: string, taken: Set<string>): string {
   const safe = host

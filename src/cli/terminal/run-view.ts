@@ -88,7 +88,7 @@ function openTextView(
         report([event.diagnostic]);
         followsDiagnostic = true;
       }
-      // Print a single message, because a line for each read would flood the output.
+      // Print this message only once, because a line for every refreshed resource would flood the output.
       if (event.kind === "refresh_start" && !reading) {
         reading = true;
         terminal.out("Reading the hosts...\n");
@@ -132,8 +132,8 @@ function openTextView(
 }
 
 /**
- * Returns the format for plans and progress. `-show-replace-steps` implies the resources format, because replacement
- * operations belong to resources.
+ * Returns whether plan and progress output is grouped by `circuit` block or listed by resource. `-show-replace-steps`
+ * lists it by resource, because it shows how each resource is replaced.
  */
 const getPlanFormat = (options: ParsedOptions<RunSessionOption>): "circuits" | "resources" =>
   options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")

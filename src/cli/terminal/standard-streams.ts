@@ -23,7 +23,10 @@ export interface StandardOutputWriter {
 
 let shared: StandardOutputWriter | undefined;
 
-/** Returns the process-wide `Output`, which is shared so that all callers observe the same write failure. */
+/**
+ * Returns the writer for standard output and standard error. The whole process shares one writer, so that every caller
+ * notices a write failure.
+ */
 export function processOutput(): StandardOutputWriter {
   shared ??= openOutput(process.stdout, process.stderr);
   return shared;

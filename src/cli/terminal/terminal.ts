@@ -13,9 +13,9 @@ import { processOutput, type StandardOutputWriter } from "./standard-streams.ts"
 
 /**
  * The input and output of a command.
- * `out` prints results and `err` prints errors. Both escape control characters, except for Conn3x's own colour
- * sequences, so text from hosts or untrusted files is safe to print. Both also escape the logging commands of CI
- * runners.
+ * `out` prints results and `err` prints errors. Both escape control characters other than Conn3x's own colour codes, so
+ * text from hosts or untrusted files is safe to print. They also escape text that a CI runner would interpret as a
+ * command.
  */
 export interface Terminal extends StandardOutputWriter {
   /** Writes text to standard output without escaping. Use it for machine-readable data and cursor movement. */
@@ -24,7 +24,7 @@ export interface Terminal extends StandardOutputWriter {
    * Writes JSON to standard output. Terminal control characters and bidirectional formatting characters are escaped.
    */
   json(text: string): void;
-  /** The colour functions for standard output. They have no effect unless it is a terminal. */
+  /** The functions that colour text for standard output. They leave text unchanged if the output is not a terminal. */
   readonly colors: Colors;
   /**
    * The current width in columns, which changes if the terminal is resized. Infinity means that lines are not wrapped.
@@ -118,7 +118,10 @@ function sanitizeOutput(text: string, colored: boolean): string {
     .join("");
 }
 
-/** Checks whether standard input can supply a response to a prompt. `/dev/null` and a closed input cannot. */
+/**
+ * Checks whether a response to a prompt can be read from standard input. Returns false if it is closed or redirected
+ * from `/dev/null`.
+ */
 function canReadInput(): boolean {
   if (process.stdin.isTTY === true) return true;
   try {

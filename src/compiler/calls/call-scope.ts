@@ -15,8 +15,8 @@ import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { hostNameVariable } from "./module-interface-names.ts";
 
 /**
- * Creates the scope for the per-host arguments of a module call, such as `when`. These arguments are compiled into a
- * `for` expression over the hosts.
+ * Creates the scope that resolves names such as `host` and `each` in a module call's `when` argument. That argument is
+ * evaluated once per host, in a generated `for` expression.
  */
 export function createCallScope(
   call: ModuleCallDeclaration,

@@ -1,6 +1,6 @@
 /**
- * @module Checks that each module is called in the right place. A module whose circuits have no hosts must be called
- * inside a circuit, and every other module outside one.
+ * @module Checks where each module is called. If a module's `circuit` blocks omit `hosts`, it must be called from
+ * inside another `circuit` block, which supplies the hosts. All other modules must be called at the top level.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -29,8 +29,8 @@ export const circuitCallArguments: readonly string[] = [
 ];
 
 /**
- * Checks whether a module can be called from a circuit, and reports an error if it cannot. Remote modules and modules
- * that could not be fully parsed are accepted.
+ * Checks whether a module can be called from inside a `circuit` block, and reports an error if not. Remote modules and
+ * modules with syntax errors cannot be inspected, so they always pass.
  */
 export function checkCallable(
   { name, source, configuration, range }: ModuleCall,
@@ -88,10 +88,10 @@ const isFullyParsed = ({ incomplete, gaps, skipped }: Configuration): boolean =>
   !incomplete && gaps === undefined && (skipped?.blocks.size ?? 0) === 0;
 
 /**
- * Returns the name of the circuit that a module call runs.
+ * Returns the name of the `circuit` block to run in the called module.
  *
  * @param choice the `circuit = "NAME"` argument, if it is set
- * @returns undefined after an error, or if the module is remote and the call selects no circuit
+ * @returns undefined after an error, or if the module is remote and `choice` is not set
  */
 export function selectCalledCircuit(
   { name, configuration, range }: ModuleCall,
@@ -122,8 +122,8 @@ export function selectCalledCircuit(
 }
 
 /**
- * Checks the `module` blocks outside circuits. Reports a module that needs a calling circuit to supply its hosts, and a
- * name that could clash with a module inside a circuit.
+ * Checks top-level `module` blocks. Reports modules that must be called inside a `circuit` block, and names that could
+ * clash with a module that is called there.
  */
 export function checkTopLevelCalls(calls: readonly ModuleCall[], report: DiagnosticCallback): void {
   const members = new Map(calls.flatMap((call) => (call.member ? [[call.member.name, call] as const] : [])));
@@ -161,7 +161,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Diagnos
 }
 
 /**
- * Warns about circuits that have no hosts and are never called.
+ * Warns about `circuit` blocks that can never run, because they omit `hosts` and are not called as a module.
  *
  * @param root the circuits and module calls of the root module
  */
@@ -175,8 +175,8 @@ export function warnAboutUncalledCircuits(
   const directories = [root, ...new Set(childModules)];
   const used = new Set<Circuit>();
   for (const { configuration, member } of directories.flatMap(({ modules }) => [...modules.values()])) {
-    // If a call does not specify which circuit to run, that error is already reported. Treat all of the module's
-    // circuits as used, to avoid additional warnings.
+    // If a call fails to select one of the module's `circuit` blocks, an error has already been reported. Treat them
+    // all as used to avoid extra warnings.
     for (const circuit of configuration?.circuits ?? [])
       if ((member?.called ?? circuit.name) === circuit.name) used.add(circuit);
   }

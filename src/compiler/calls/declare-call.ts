@@ -1,6 +1,4 @@
-/**
- * @module Reads a `module` block in a circuit.
- */
+/** @module Reads a `module` block that is nested in a `circuit` block. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -80,14 +78,17 @@ export function declareCall(
   };
 }
 
-/** Reads the block as an ordinary OpenTofu module call, ignoring the arguments that are specific to circuits. */
+/**
+ * Reads the block as an ordinary OpenTofu module call, ignoring Conn3x's extra arguments such as `when` and `notify`.
+ */
 function readPlainCall(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
   report: DiagnosticCallback,
 ): ModuleCallDeclaration["call"] {
   const unchecked = declareModule(block, known, () => undefined)!;
-  // If the module cannot be called from a circuit, skip the input checks to avoid cascading errors.
+  // The module cannot be called here and the error has been reported. Skip checking its inputs to avoid cascading
+  // errors.
   if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
   const isInput = (name: string) =>
     name !== "count" && (unchecked.configuration?.variables.has(name) ?? true);

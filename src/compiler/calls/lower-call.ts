@@ -1,6 +1,6 @@
 /**
- * @module Lowers a `module` block in a circuit to an ordinary module call that receives the circuit's hosts as a
- * variable.
+ * @module Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call. The target hosts are
+ * passed to the module in an input variable.
  */
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
@@ -24,7 +24,7 @@ import {
 } from "./module-interface-names.ts";
 
 /**
- * Lowers a `module` block in a circuit to an ordinary module call.
+ * Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call.
  *
  * @param dependsOn the addresses that every resource in the module depends on
  */
@@ -72,7 +72,9 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Syntax
     value,
   });
 
-/** Builds the value of the `conn3x_call` input variable, which passes the hosts and their logins to the module. */
+/**
+ * Builds the value of the `conn3x_call` input variable, which passes the hosts and their SSH settings to the module.
+ */
 function buildCallValue(
   call: ModuleCallDeclaration,
   scope: CircuitNameScope,
@@ -120,8 +122,8 @@ function buildWhenValue(
   const condition = circuit.isCalled
     ? combineWithCallerCondition(own, scope.hostName(build), build)
     : (own ?? build.nullValue());
-  // With -target, OpenTofu evaluates this condition even for excluded hosts, whose facts and step results are missing.
-  // The fallback is a string rather than a boolean, so it causes an error only if a step actually uses it.
+  // With -target, OpenTofu evaluates `when` even for excluded hosts, where it can fail because their facts are missing.
+  // Fall back to a placeholder string. It is not a valid boolean, so any step that actually uses it still fails.
   const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
   const value = mayNeedResources(condition, circuit.isCalled)
     ? build.dualForm(condition, build.call("try", condition, failed))

@@ -1,10 +1,9 @@
 /**
- * @module Defines the interface between a circuit and the modules that it calls: two generated variables and one
- * generated output.
+ * @module Defines the two generated variables and the generated output through which a `circuit` block communicates
+ * with the modules that it calls.
  *
- * A module is compiled independently of its callers, so that one directory can serve many configurations and can be
- * published together with its compiled files. The caller and the module share only the names and value formats in this
- * file.
+ * A module is compiled independently of its callers, so that it can be reused in many configurations and published with
+ * its compiled files. The caller and the module share only the names and value formats in this file.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
@@ -12,23 +11,23 @@ import { hostsLocalName, inheritedHostsLocalName } from "../generated-names.ts";
 import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 
 /**
- * The name of the variable that passes hosts and logins to a module. Its value is
- * `{ circuit, names, notifies, hosts }`.
+ * The name of the generated variable that passes hosts and their SSH settings to a module. Its value is an object with
+ * these attributes:
  *
- * - `circuit`: the name of the circuit to run, or null if the call selects no circuit.
+ * - `circuit`: the name of the module's `circuit` block to run, or null if the caller does not specify it.
  * - `names`: the names of the hosts to run on, in rollout order.
- * - `notifies`: whether the caller needs {@link changesOutput}.
- * - `hosts`: all hosts of the outermost circuit, keyed by name.
+ * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers.
+ * - `hosts`: all hosts of the outermost `circuit` block, keyed by name.
  *
- * Each host has `name`, `address`, `port`, `vars`, `groups` and two logins. `ssh` is the host's own login, and
- * `circuit_ssh` is used for a `run_on` target outside the circuit. A login contains the settings that the callers set,
- * except for secrets. Its `login` attribute names the `circuit_logins` entry that holds the secrets.
+ * Each host has `name`, `address`, `port`, `vars`, `groups` and two sets of SSH settings. `ssh` is used to connect to
+ * the host itself, and `circuit_ssh` to connect to a `run_on` target that is not in `hosts`. Both omit secrets.
+ * Instead, their `login` attribute names the entry in the provider's `circuit_logins` map that holds the secrets.
  */
 export const callVariable = "conn3x_call";
 
 /**
- * The name of the variable that passes a module call's `when` result to the module, as a map by host name. It is null
- * if no condition is set.
+ * The name of the generated variable that passes a module call's `when` result to the module. It maps each host name to
+ * the result, or to null if the call does not set `when`.
  *
  * The hosts are passed in a separate variable to avoid a dependency cycle: `when` may use facts and earlier steps,
  * which in turn need the hosts' connection settings.
@@ -36,9 +35,9 @@ export const callVariable = "conn3x_call";
 export const whenVariable = "conn3x_when";
 
 /**
- * Returns the placeholder that {@link whenVariable} holds when a condition fails to evaluate. OpenTofu and Terraform
- * quote the placeholder in their error, which identifies the module. It is part of the compiled HCL, so rewording it
- * makes all compiled files out of date.
+ * Returns the text that replaces a module's `when` result if the condition fails to evaluate. OpenTofu and Terraform
+ * quote it in their error message, so the user can see which module failed. Changing this text makes all compiled files
+ * out of date.
  */
 export const failedWhenPlaceholder = ({
   circuit,
@@ -50,8 +49,8 @@ export const failedWhenPlaceholder = ({
   `Failed to evaluate the when condition of module ${circuit}/${name} or an enclosing module for this host. Run conn3x validate for details`;
 
 /**
- * The name of the output that triggers the caller's handlers. It maps host names to `{ revisions = list(string),
- * applied = bool }`.
+ * The name of the generated module output that reports changes, so that the caller can trigger its handlers. It maps
+ * host names to `{ revisions = list(string), applied = bool }`.
  */
 export const changesOutput = "conn3x_changes";
 

@@ -1,6 +1,6 @@
 /**
- * @module Generates the declarations that a circuit module needs: the variables and output through which it
- * communicates with its caller, and the hosts of each of its circuits.
+ * @module Generates the variables, output and local values that let a module run on its caller's hosts and report
+ * changes back to the caller.
  */
 
 import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host/login/index.ts";
@@ -13,7 +13,7 @@ import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
 import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
-/** The variables, local values and outputs that the compiler adds to a circuit module. */
+/** The variables, local values and outputs that the compiler adds to a module that runs on its caller's hosts. */
 export interface ModuleInterface {
   readonly variables: readonly VariableBlock[];
   readonly locals: readonly NamedExpression[];
@@ -21,8 +21,8 @@ export interface ModuleInterface {
 }
 
 /**
- * Generates the variables, local values and output that let a circuit call this module. Nothing is generated if every
- * circuit in the module sets its own `hosts`.
+ * Generates the variables, local values and output that let this module run on its caller's hosts. Nothing is generated
+ * if every `circuit` block in the module sets `hosts` itself.
  */
 export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): ModuleInterface {
   const called = circuits.filter(({ isCalled }) => isCalled);
@@ -66,7 +66,9 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
   };
 }
 
-/** Builds the map of the caller's hosts, with null for each login setting that the caller omits. */
+/**
+ * Builds the map of hosts that a module inherits from its caller. SSH settings that the caller omits default to null.
+ */
 function buildInheritedHosts(build: SyntaxNodeBuilder): Expression {
   const unset = build.object({
     ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nullValue()])),
@@ -83,8 +85,8 @@ function buildInheritedHosts(build: SyntaxNodeBuilder): Expression {
 }
 
 /**
- * Builds the `conn3x_changes` output, which triggers the caller's handlers. Only the circuit that the caller selected
- * contributes to it, because the other circuits have no instances.
+ * Builds the `conn3x_changes` output, which reports each host's changes so that the caller can trigger its handlers. Of
+ * the module's `circuit` blocks, only the selected block has instances and affects the result.
  */
 const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: SyntaxNodeBuilder): Expression =>
   build.forObject({
@@ -97,10 +99,10 @@ const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Synt
   });
 
 /**
- * Builds the hosts of a circuit that has no `hosts` argument. They evaluate to the hosts of the call, or to an empty
- * map if the call selects a different circuit.
+ * Builds the host map for a `circuit` block that omits `hosts` and is called as a module. It evaluates to the caller's
+ * hosts, or to an empty map if the caller selects a different block.
  *
- * @param circuits all circuits in the same directory
+ * @param circuits all `circuit` blocks in the same directory
  */
 export function buildCalledCircuitHosts(
   circuit: CircuitDeclaration,
@@ -111,8 +113,8 @@ export function buildCalledCircuitHosts(
     key: build.string(name),
     value: build.keyword(name === circuit.name),
   }));
-  // The index operation fails if the call selects an unknown circuit. The compiler cannot detect that mistake when the
-  // engine downloads the module.
+  // This lookup fails if the caller's `circuit` argument names a block that the module does not have. The compiler
+  // cannot catch that mistake in a remote module, because OpenTofu downloads it later.
   const isChosen = build.index(
     { ...build.object({}), items: choices },
     build.path("var", callVariable, "circuit"),

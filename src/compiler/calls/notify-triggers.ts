@@ -1,7 +1,7 @@
 /**
- * @module Implements `notify` for module calls. The handler's trigger is a flat list with the revision of every step
- * that the module runs on the host (rule C7). The list contains no names, so renaming a host, step or module does not
- * trigger the handler.
+ * @module Implements `notify` for module calls. Each step has a `revision` attribute that changes when the step changes
+ * the host, and the handler is triggered by the list of these values (rule C7). The list omits names, so renaming a
+ * host, step or module does not trigger the handler.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -12,8 +12,9 @@ import { resolveForAllHosts } from "./call-scope.ts";
 import { changesOutput } from "./module-interface-names.ts";
 
 /**
- * The expressions that a handler uses to detect changes on one host. `revisions` lists the revision of each step.
- * `applied` is true if any of the steps is enabled, or was enabled before its `when` became false.
+ * The expressions that decide whether a handler runs on a host. `revisions` lists each step's `revision` attribute,
+ * which changes when the step changes the host. `applied` is true if any step is enabled, or was enabled before its
+ * `when` became false.
  */
 type ModuleTriggerExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 

@@ -1,4 +1,4 @@
-/** @module Detects dependency cycles between circuits. */
+/** @module Detects `depends_on` cycles between `circuit` blocks. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -6,7 +6,10 @@ import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 
-/** Reports each `depends_on` reference that closes a cycle, and returns the circuits without those references. */
+/**
+ * Reports each `depends_on` reference that creates a cycle between `circuit` blocks, and returns the blocks with those
+ * references removed.
+ */
 export function removeCircuitCycles(
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: DiagnosticCallback,
@@ -42,7 +45,7 @@ export function removeCircuitCycles(
   );
 }
 
-/** Returns all `depends_on` elements of a circuit, including those of its steps and modules. */
+/** Returns all `depends_on` entries in a `circuit` block, including its nested steps and module calls. */
 const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] => [
   ...circuit.dependsOn,
   ...[...circuit.steps, ...circuit.calls].flatMap(({ dependsOn }) => dependsOn),

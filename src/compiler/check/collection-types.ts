@@ -1,7 +1,4 @@
-/**
- * @module Reports lists and scalar values in arguments that require a map or set. List elements have no keys to
- * identify instances.
- */
+/** @module Reports a list or scalar in `hosts` or `for_each`. These arguments need keys to identify their instances. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -33,7 +30,7 @@ const listFunctions: readonly string[] = [
 const setFunctions: readonly string[] = ["setintersection", "setsubtract", "setunion", "toset"];
 
 /**
- * Reports a `hosts` value that is known not to be a map, and any `for_each` value that is known not to be a map or set.
+ * Reports type errors that are visible at compile time: `hosts` must be a map, and `for_each` must be a map or a set.
  */
 export function checkCollectionTypes(
   { hosts, steps, calls }: CircuitDeclaration,

@@ -71,8 +71,8 @@ interface CycleSearchFrame {
 }
 
 /**
- * Determines which dependency in a cycle the error message highlights, in order of preference. `depends_on` comes first
- * because it only affects ordering.
+ * The order of preference for choosing which dependency a cycle error points to. `depends_on` comes first because it
+ * only affects ordering, so it is the easiest to remove.
  */
 const edgeSourcePriority: readonly DependencyEdge["source"][] = ["depends_on", "expression", "order"];
 

@@ -63,7 +63,9 @@ function checkAttribute(
     : undefined;
 }
 
-/** Returns `x` for `values(x)`, because `values(x)[0]` selects an instance just as `x[key]` does. */
+/**
+ * Unwraps `values(x)` to `x`, so that `values(x)[0]` is checked as a reference to a resource instance, like `x[key]`.
+ */
 const unwrapValuesCall = (collection: Expression): Expression =>
   collection.kind === "call" && collection.name === "values"
     ? (collection.args[0] ?? collection)

@@ -33,8 +33,8 @@ export function describeLiteral(expression: Expression): LiteralKind | undefined
 }
 
 /**
- * Validates a literal with the given test, which receives the value as a string. A literal that is not a scalar is
- * always reported. Computed expressions are skipped.
+ * Reports an error if a literal is not a scalar, or if `isValid` rejects its string form. Expressions that are not
+ * literals are skipped.
  */
 function checkLiteral(
   expression: Expression | undefined,
@@ -80,7 +80,7 @@ export function checkBoolean(
 const isCount = (minimum: number) => (text: string) =>
   text !== "" && Number.isInteger(Number(text)) && Number(text) >= minimum;
 
-/** Reports a literal number of retry attempts that is not a whole number of at least 1. */
+/** Reports an error if `retries.attempts` is a literal other than a positive integer. */
 export const checkAttempts = (expression: Expression | undefined, report: DiagnosticCallback): void =>
   checkLiteral(
     expression,

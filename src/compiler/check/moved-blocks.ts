@@ -12,9 +12,9 @@ import { formatFileAndLine } from "../declare/labels.ts";
 import type { MovedBlock, ResourceOrModuleAddress } from "../model.ts";
 
 /**
- * Reports invalid, duplicate, ambiguous and cyclic moves.
+ * Reports invalid, duplicate, ambiguous and cyclic `moved` blocks.
  *
- * @param moved all moves of one configuration, including the moves in its circuits
+ * @param moved all `moved` blocks of one module, whether top-level or nested in a `circuit` block
  */
 export function checkMoved(moved: readonly MovedBlock[], report: DiagnosticCallback): void {
   const byFrom = new Map<string, MoveAddressStrings>();

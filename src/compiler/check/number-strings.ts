@@ -1,5 +1,6 @@
 /**
- * @module Warns about number literals that lose digits when they are converted to a string: `version = 1.10` is "1.1".
+ * @module Warns about number literals that lose digits when converted to a string. For example, `version = 1.10`
+ * becomes "1.1".
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";

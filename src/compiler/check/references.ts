@@ -1,6 +1,4 @@
-/**
- * @module Reports references to variables, local values, modules and resources that no file declares.
- */
+/** @module Reports references to undeclared variables, local values, modules and resources. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
@@ -74,17 +72,18 @@ export function findUndeclared(
   return found;
 }
 
-/** Root names that are valid everywhere. */
+/** The names that can start a reference in any block, such as `var` in `var.region`. */
 const globalRoots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
 
 /**
- * Root names such as `each` and `self`, which are valid only in certain blocks. Misuse is reported during evaluation.
+ * The names that can start a reference only in certain blocks, such as `each` and `self`. Misuse is reported during
+ * evaluation.
  */
 const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
 
 /**
- * Root names that exist only inside circuits. The compiler has already rewritten their valid uses, so any remaining use
- * is an error.
+ * The names that can start a reference only inside a `circuit` block. The compiler has already rewritten their valid
+ * uses, so any remaining use is an error.
  */
 const circuitRoots: readonly string[] = ["host", "step", "handler", "circuit"];
 
@@ -92,7 +91,7 @@ const circuitRoots: readonly string[] = ["host", "step", "handler", "circuit"];
 const isRoot = (name: string): boolean =>
   globalRoots.includes(name) || contextualRoots.includes(name) || name.includes("_");
 
-/** Creates the error for an unknown bare name, or for the unknown root of a reference. */
+/** Creates the error for a reference that starts with an unknown name, such as `foo` or `foo.bar`. */
 function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
   if (circuitRoots.includes(name)) {
     const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
@@ -150,12 +149,15 @@ export function findUndeclaredDependencies(
   return found;
 }
 
-/** The root names of named values. OpenTofu accepts them in `depends_on` and uses the dependencies of the value. */
+/**
+ * The prefixes of variable and local value references. OpenTofu accepts these in `depends_on` and waits for the
+ * resources that the value refers to.
+ */
 const valueRoots: readonly string[] = ["var", "local"];
 
 /**
- * Returns the declared resource names keyed by type (`conn3x_file`, `data.aws_ami`), including resources that the
- * embedded engine does not support.
+ * Returns the declared resource names, grouped by type (`conn3x_file`, `data.aws_ami`). This includes resources that
+ * only OpenTofu or Terraform can manage.
  */
 function groupResourceNames({
   resources,
@@ -196,8 +198,8 @@ function checkReference(
 }
 
 /**
- * Returns an error if `module.NAME` refers to an undeclared module. Outside its circuit, a module must be referenced by
- * its compiled name, such as `module.web__nginx`.
+ * Returns an error if `module.NAME` refers to an undeclared module. For example, a module "nginx" inside
+ * `circuit "web"` must be referenced from outside that block as `module.web__nginx`.
  */
 function checkModuleDeclared(
   name: string,

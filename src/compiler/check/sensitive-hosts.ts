@@ -1,6 +1,6 @@
 /**
- * @module Reports a `hosts` value that is sensitive as a whole. Such a value cannot be used in `for_each`, which
- * reveals its keys.
+ * @module Reports an error if the entire `hosts` map is sensitive. The map is used in `for_each`, which does not accept
+ * sensitive values because it would reveal their keys.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -28,7 +28,10 @@ interface SensitivityContext extends Pick<VariablesAndLocals, "variables"> {
   isSensitiveLocal(name: string): boolean;
 }
 
-/** Checks whether the whole value, rather than only a part of it, is known to be sensitive without evaluating it. */
+/**
+ * Checks, without evaluating the expression, whether its entire value is sensitive. A sensitive attribute alone does
+ * not count.
+ */
 function isSensitive(expression: Expression, names: SensitivityContext): boolean {
   const isPartSensitive = (part: Expression): boolean => isSensitive(part, names);
   switch (expression.kind) {

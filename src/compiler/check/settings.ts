@@ -201,7 +201,8 @@ function checkExclusiveGroups(
     const nonNull = item.kind === "block" || isNeverNull(item.expression);
     const other = first.get(group);
     if (other === undefined || other.name === name) first.set(group, { name, nonNull });
-    // If both values may be null, the conflict can be detected only after they are evaluated.
+    // Report the conflict only if at least one value is known to be non-null. If both may be null, the check must wait
+    // until they are evaluated.
     else if (nonNull || other.nonNull) {
       excluded.add(item);
       report(

@@ -1,6 +1,6 @@
 /**
- * @module Reads `allow_findings`, which lists the analyzer rules that a step, handler, module or circuit may violate,
- * with reasons.
+ * @module Reads `allow_findings`, which exempts a block from specific lint or policy rules and gives a reason for each
+ * exemption.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";

@@ -13,7 +13,7 @@ const sharedKeywordAdvice = [
   ["remote_user", 'The remote user is a login setting. Use ssh { user = "NAME" }.'],
 ] as const;
 
-/** The advice for each Ansible play keyword that a user might write in a circuit. */
+/** Error hints for Ansible play keywords, such as `serial`, that a user might write in a `circuit` block. */
 export const playKeywordAdvice: ReadonlyMap<string, string> = new Map([
   ...sharedKeywordAdvice,
   ["serial", "To apply changes to the hosts in batches, use rollout { batch = 1 }."],

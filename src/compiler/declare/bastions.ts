@@ -88,8 +88,8 @@ export function literalJumpHosts(value: Expression): readonly ObjectExpression[]
 }
 
 /**
- * Returns the names of the settings that the jump hosts may have. If the expression is computed, all names are
- * returned.
+ * Returns the names of the settings, such as `port`, that are used in a list of jump hosts. If the list is not known at
+ * compile time, returns every supported setting.
  */
 export function findJumpHostSettings(value: Expression | undefined): ReadonlySet<string> {
   if (value === undefined || isNullLiteral(value)) return new Set();

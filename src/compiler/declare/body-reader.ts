@@ -17,7 +17,7 @@ export interface BlockBodySchema {
   readonly blocks: readonly string[];
   /** The arguments for which a literal `null` is the same as omitting the argument, as in OpenTofu. */
   readonly nullable?: readonly string[];
-  /** The names that the language reserves but this version does not support. Using one is an error. */
+  /** Argument and block names that are reserved for a future version. Using them is an error. */
   readonly later?: readonly string[];
   /** Whether blocks of unlisted types are returned to the caller instead of being reported. */
   readonly otherBlocks?: boolean;
@@ -31,8 +31,8 @@ export interface BlockBodyContent {
 }
 
 /**
- * Returns the allowed arguments and blocks of a body, and reports all others. Only the first of duplicate arguments is
- * kept.
+ * Returns the allowed arguments and nested blocks of a body, and reports all others. If an argument is repeated, the
+ * first occurrence is kept.
  */
 export function readBody(
   body: HclBody,
@@ -111,7 +111,10 @@ function formatUnknownNameDetail(name: string, rules: BlockBodySchema, problem: 
   return `${problem} ${suggestOrListChoices(name, allowed)}`;
 }
 
-/** Returns the first block of a type that may appear only once. Further blocks and any labels are reported. */
+/**
+ * Returns the first of the given blocks, for a block type that may appear only once. Reports an error for each
+ * duplicate block and for any label.
+ */
 export function readSingleBlock(
   blocks: readonly Block[],
   where: string,

@@ -9,8 +9,8 @@ import { declareCondition } from "./conditions.ts";
 import { readIdentifierLabel } from "./labels.ts";
 
 /**
- * Reads the assertions of a `check` block. Nested `data` blocks are skipped, because only external engines support
- * them.
+ * Reads the assertions of a `check` block. Nested `data` blocks are skipped, because they work only when OpenTofu or
+ * Terraform runs the configuration.
  */
 export function declareCheck(block: Block, report: DiagnosticCallback): CheckBlock | undefined {
   const name = readIdentifierLabel(block, report);

@@ -15,7 +15,7 @@ import { checkNoLabels, formatFileAndLine } from "./labels.ts";
 
 const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
 
-/** The parsed `from` or `to` address of a `moved` block in a circuit. */
+/** The parsed `from` or `to` address of a `moved` block, such as `step.config` or `host.web1`. */
 interface MovedBlockAddress {
   readonly type: (typeof movableTypes)[number];
   readonly name: string;

@@ -69,7 +69,10 @@ export function declareCircuit(
   };
 }
 
-/** Rejects settings such as `rollout` and `order` in a circuit that inherits its hosts from a calling circuit. */
+/**
+ * Rejects settings such as `rollout` and `order` in a `circuit` block that is called as a module. The caller supplies
+ * the hosts, so it also controls these settings.
+ */
 function rejectFleetSettings(
   circuit: string,
   { attributes, blocks }: BlockBodyContent,

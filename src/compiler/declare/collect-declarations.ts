@@ -38,7 +38,7 @@ import { declareImport, declareMoved, declareRemoved } from "./moves.ts";
 import { declareResource } from "./resource.ts";
 import { declareVariable } from "./variable.ts";
 
-/** The blocks declared in one directory, before its circuits are compiled to resources. */
+/** The blocks declared in one directory, before the `circuit` blocks are compiled to OpenTofu resources. */
 export interface DirectoryDeclarations {
   readonly circuits: CircuitDeclaration[];
   readonly resources: Resource[];
@@ -102,8 +102,8 @@ export function declareAll(
 }
 
 /**
- * The block types that are read even if they use a feature that the embedded engine does not support. Skipping them
- * could make valid references appear undeclared.
+ * The block types that are always processed, even if they use a feature that Conn3x's built-in engine does not support.
+ * Skipping them could make valid references appear undeclared.
  */
 const alwaysReadBlockTypes: readonly string[] = [
   "variable",
@@ -240,7 +240,7 @@ function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: Director
   if (isOpen) skipped.blocks.add("resource");
 }
 
-/** The arguments of a provider block that the engine handles itself. */
+/** The meta-arguments of a provider block. OpenTofu handles them, so they are not in the provider's schema. */
 const providerMetaArguments: readonly string[] = ["alias", "version", "for_each"];
 
 function checkProvider(block: Block, report: DiagnosticCallback): void {
@@ -256,7 +256,8 @@ function findUnsupported(block: Block): DirectoryDeclarations["unsupportedBlocks
 }
 
 /**
- * Reports a Conn3x block outside a circuit file. OpenTofu reads all other files directly and would reject the block.
+ * Reports a Conn3x-specific block, such as `circuit`, in a `.tf` file. OpenTofu reads those files directly and would
+ * reject the block.
  */
 function checkInCircuitFile(block: Block, description: string, report: DiagnosticCallback): void {
   if (getSourceType(block.file.name) === "circuit") return;

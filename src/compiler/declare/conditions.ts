@@ -23,7 +23,8 @@ export function declareCondition(
   );
   const condition = requireArgument(content, "condition", block, report);
   const message = requireArgument(content, "error_message", block, report);
-  // A validation block has a stricter check elsewhere: its condition must refer to its own variable.
+  // `validation` blocks are exempt here because a stricter check applies to them: the condition must refer to the
+  // variable being validated.
   const isConstant = condition !== undefined && findReferences(condition).length === 0;
   if (isConstant && block.type !== "validation") report(constantConditionError(condition));
   return condition === undefined || message === undefined
@@ -71,7 +72,10 @@ const lifecycleArguments = [
 ];
 const lifecycleBlocks = ["precondition", "postcondition"];
 
-/** Reports unknown arguments and blocks in a `lifecycle` block, and checks its conditions. OpenTofu defines their meaning. */
+/**
+ * Validates a `lifecycle` block. Reports unknown arguments, unknown nested blocks, and malformed preconditions and
+ * postconditions.
+ */
 export function checkLifecycle(block: Block, report: DiagnosticCallback): void {
   const content = readBody(
     block.body,

@@ -1,16 +1,13 @@
-/**
- * @module Types that describe a circuit as it is written, after its blocks are read and before its expressions are
- * rewritten.
- */
+/** @module Defines the types that represent a parsed `circuit` block, before it is compiled to OpenTofu resources. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, RetrySettings } from "../model.ts";
 
-/** The parts of a step kind (resource type) that the compiler needs. */
+/** The subset of a resource type's definition that the compiler needs. */
 export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
 
-/** The available step and handler kinds, keyed by resource type, such as `conn3x_file`. */
+/** The resource types that steps and handlers can use, keyed by type name, such as `conn3x_file`. */
 export type KindRegistry = ReadonlyMap<string, KindDeclaration>;
 
 export interface CircuitDeclaration {
@@ -18,10 +15,12 @@ export interface CircuitDeclaration {
   readonly nameRange: SourceRange;
   readonly block: Block;
   /**
-   * The `hosts` expression. Undefined if the circuit is called as a module, or if the argument has a reported error.
+   * The `hosts` expression. Undefined if the hosts are inherited from a calling module, or if the argument is invalid.
    */
   readonly hosts: Expression | undefined;
-  /** Whether the circuit runs on the hosts of the circuit that calls it as a module. */
+  /**
+   * Whether this `circuit` block omits `hosts`, in which case it is called as a module and runs on the caller's hosts.
+   */
   readonly isCalled: boolean;
   readonly ssh: SshDeclaration | undefined;
   /** The elements of the circuit's `depends_on` argument. */
@@ -31,21 +30,21 @@ export interface CircuitDeclaration {
   readonly moves: readonly CircuitMove[];
   /** The steps, in execution order. */
   readonly steps: readonly StepDeclaration[];
-  /** The `module` blocks, in source order. Each one runs at its position between the steps. */
+  /** The nested `module` blocks, in source order. Modules and steps run in the order in which they are written. */
   readonly calls: readonly ModuleCallDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
 }
 
-/** The settings that control how a circuit is applied across its hosts. */
+/** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<
   Circuit,
   "rollout" | "order" | "onFailure" | "onHostGone" | "skipsUnreachable"
 >;
 
-/** A `moved` block in a circuit. */
+/** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */
 export type CircuitMove = StepOrModuleRename | HostMove | CircuitRename;
 
-/** A move that renames a step, handler or module. */
+/** A `moved` block that renames a step, handler or module. */
 export interface StepOrModuleRename {
   readonly of: "member";
   readonly from: CircuitBlockName;
@@ -53,7 +52,7 @@ export interface StepOrModuleRename {
   readonly block: Block;
 }
 
-/** A move that renames a host. */
+/** A `moved` block that renames a host. */
 export interface HostMove {
   readonly of: "host";
   readonly from: string;
@@ -61,7 +60,7 @@ export interface HostMove {
   readonly block: Block;
 }
 
-/** A move that renames the circuit itself. */
+/** A `moved` block that renames the enclosing `circuit` block. */
 export interface CircuitRename {
   readonly of: "circuit";
   readonly from: string;
@@ -77,7 +76,7 @@ export interface CircuitBlockName {
   readonly range: SourceRange;
 }
 
-/** Login settings, written as an `ssh { … }` block or as an `ssh = expression` argument that evaluates to an object. */
+/** SSH connection settings, written as an `ssh { … }` block or as an `ssh = …` argument that evaluates to an object. */
 export type SshDeclaration =
   | {
       readonly form: "block";
@@ -97,8 +96,8 @@ interface StepOrHandlerDeclaration {
   readonly nameRange: SourceRange;
   readonly block: Block;
   /**
-   * The kind (resource type), such as `file`. Undefined if an error was reported because it is missing, ambiguous or
-   * unknown.
+   * The resource type, such as `file`. Undefined if the type is missing, ambiguous or unknown, in which case an error
+   * has been reported.
    */
   readonly kind: KindDeclaration | undefined;
   /** The nested block that holds the resource's settings, such as `file { … }`. */
@@ -110,9 +109,11 @@ interface StepOrHandlerDeclaration {
 export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly forEach: Expression | undefined;
   readonly when: Attribute | undefined;
-  /** Whether the step runs only on the first host of the circuit. */
+  /** Whether the step runs only on the first host, like Ansible's `run_once`. */
   readonly runOnce: boolean;
-  /** The name or login of the host that the step is delegated to, if `run_on` is set. */
+  /**
+   * The `run_on` argument, which delegates the step to another host. It is a host name or an object with SSH settings.
+   */
   readonly runOn: Expression | undefined;
   readonly drift: Block | undefined;
   readonly retries: RetrySettings | undefined;
@@ -127,7 +128,7 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
 
 export type HandlerDeclaration = StepOrHandlerDeclaration;
 
-/** A `module` block in a circuit. */
+/** A `module` block that is nested in a `circuit` block. */
 export interface ModuleCallDeclaration
   extends Pick<
     StepDeclaration,
@@ -144,7 +145,7 @@ export interface ModuleCallDeclaration
   > {
   /** The module's source and input variables, in the same form as for a top-level `module` block. */
   readonly call: ModuleCall;
-  /** The name of the circuit to run inside the called module, if it is known. */
+  /** The name of the `circuit` block to run in the called module, if it is known at compile time. */
   readonly circuit: string | undefined;
   /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];
@@ -157,7 +158,7 @@ export type StepOrModuleCall = StepDeclaration | ModuleCallDeclaration;
 export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrModuleCall[] =>
   calls.length === 0 ? steps : [...steps, ...calls].sort((a, b) => a.block.start - b.block.start);
 
-/** Returns the information that analyzers need about a circuit, step or handler. */
+/** Returns the `allow_findings` entries and SSH settings of a block, for use by lint and policy checks. */
 export const getAnnotations = ({
   allowances,
   ssh,

@@ -15,7 +15,7 @@ export interface DynamicBlock {
   /** The type of the generated blocks. */
   readonly type: string;
   readonly forEach: Expression;
-  /** The name of the variable that holds the current element in the content, as an object with `key` and `value`. */
+  /** The name of the iterator variable, through which the `content` block accesses the current `key` and `value`. */
   readonly iterator: string;
   readonly content: Block;
 }

@@ -1,5 +1,5 @@
 /**
- * @module Reads the settings that control how a circuit is applied across its hosts: `rollout`, `order`, `on_failure`,
+ * @module Reads the settings that control how changes are rolled out across hosts: `rollout`, `order`, `on_failure`,
  * `on_host_gone` and `on_unreachable`.
  */
 

@@ -98,8 +98,8 @@ function splitResourceBody({ body }: Block, report: DiagnosticCallback) {
 }
 
 /**
- * Reports circuits, steps and handlers in a resource's `depends_on`. OpenTofu receives the block unchanged and cannot
- * resolve them.
+ * Reports `circuit.*`, `step.*` and `handler.*` references in the `depends_on` of a plain `resource` block. The block
+ * is passed to OpenTofu unchanged, and OpenTofu cannot resolve them.
  */
 function reportCircuitNames({ expression }: Attribute, report: DiagnosticCallback): void {
   if (expression.kind !== "tuple") return;

@@ -1,6 +1,6 @@
 /**
- * @module Resolves `run_on`, the equivalent of Ansible's `delegate_to`. Its value is either the name of a host in the
- * circuit or an object with connection settings.
+ * @module Resolves `run_on`, the equivalent of Ansible's `delegate_to`. Its value is either a host name from the
+ * `hosts` map or an object with connection settings.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -25,7 +25,7 @@ import type { CircuitNameScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
-/** Returns the host that a step with `run_on` logs in to, and reports an invalid `run_on` value. */
+/** Returns the host that `run_on` delegates a step to. Reports an error if the value is invalid. */
 export function resolveRunOn(
   runOn: Expression,
   hosts: NormalisedHosts,
@@ -64,8 +64,8 @@ export function resolveRunOn(
   const resolved = resolveExpression(runOn, scope, report);
   const all = (build: SyntaxNodeBuilder) => buildAllHosts(scope.circuit, build);
   if (isKnownString(runOn)) return circuitHostTarget(hosts, (build) => build.index(all(build), resolved));
-  // The value may be a host name, an object with an address, or null for the current host. This is known only after
-  // evaluation.
+  // The value may be a host name, an object with an address, or null for the current host. The compiler cannot tell
+  // which, so the generated expression handles all three.
   const here = buildAt(runOn);
   const named = here.index(all(here), here.call("coalesce", resolved, scope.hostName(here)));
   const target = here.call("try", named, resolved);

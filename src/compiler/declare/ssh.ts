@@ -1,6 +1,4 @@
-/**
- * @module Reads the login settings of a circuit, step or handler from an `ssh { … }` block or an `ssh = …` argument.
- */
+/** @module Reads SSH connection settings from an `ssh { … }` block or an `ssh = …` argument. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -22,11 +20,11 @@ import type { SshDeclaration } from "./declaration.ts";
 import { getEffectiveBlockType } from "./dynamic-block.ts";
 
 /**
- * Reads the login settings of a circuit, step or handler. Returns undefined if it has no `ssh` block or argument.
+ * Reads the SSH connection settings of a `circuit`, `step` or `handler` block. Returns undefined if `ssh` is not set.
  *
  * @param attribute the `ssh = …` argument, if it is set
  * @param blocks all `ssh` blocks in the same body
- * @param where the description of the enclosing block in messages, such as `a circuit`
+ * @param where the description of the enclosing block in messages, such as `a step`
  */
 export function declareSsh(
   attribute: Attribute | undefined,
@@ -56,7 +54,7 @@ export function declareSsh(
 }
 
 function fromBlock(block: Block, report: DiagnosticCallback): SshDeclaration {
-  // Static and dynamic blocks are collected together to preserve the order of the hops.
+  // Collect static and dynamic `bastion` blocks together, so that the jump hosts stay in order.
   const bastions = block.body.items.filter(
     (item): item is Block => item.kind === "block" && getEffectiveBlockType(item) === "bastion",
   );

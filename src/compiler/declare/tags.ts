@@ -33,8 +33,8 @@ export function declareTags(attribute: Attribute | undefined, report: Diagnostic
 }
 
 function validateTag(tag: string): string | undefined {
-  // Ansible skips tasks with this tag. Rejecting it prevents a step that was ported from Ansible from running
-  // unexpectedly.
+  // Ansible skips tasks that are tagged "never", but Conn3x does not. Reject the tag so that a step ported from Ansible
+  // does not run unexpectedly.
   if (tag === "never")
     return "Unlike Ansible, Conn3x runs every step unless you pass -tags, so this tag would not skip the step. To run a step only on request, use when = var.NAME.";
   return /^[\p{L}\p{N}_.:-]+$/u.test(tag)

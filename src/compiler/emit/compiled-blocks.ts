@@ -1,4 +1,4 @@
-/** @module Lists the blocks that each circuit compiles to, in output order. */
+/** @module Lists the OpenTofu blocks that each `circuit` block compiles to, in output order. */
 import { basename } from "node:path";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
@@ -16,20 +16,23 @@ export interface CompiledBlock {
 }
 
 /**
- * Returns the circuit files of a configuration. Only these need compiling, because OpenTofu reads the other files
- * directly.
+ * Returns the `*.circuit.hcl` files of a configuration and their JSON equivalents. Only these need compiling, because
+ * OpenTofu reads the other files directly.
  */
 export const listCircuitFiles = (configuration: Configuration): readonly ParsedFile[] =>
   configuration.sources.filter((source) => getSourceType(source.file.name) === "circuit");
 
-/** Returns the name of the generated file for a circuit file, without the directory. */
+/** Returns the name of the generated file for a source file, such as `main.circuit.tf` for `main.circuit.hcl`. */
 export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): string =>
   basename(source.file.name).replace(
     /\.circuit\.hcl(\.json)?$/,
     format === "hcl" ? ".circuit.tf" : ".circuit.tf.json",
   );
 
-/** Checks whether a block is replaced by generated blocks in the output for OpenTofu and Terraform. */
+/**
+ * Checks whether a block is specific to Conn3x, and so cannot be copied unchanged into the files generated for
+ * OpenTofu.
+ */
 export const needsCompiling = ({ type }: Block): boolean => type === "circuit" || type === "analyzer";
 
 /**
@@ -49,7 +52,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   ].map((compiled) => ({ block: compiled, origin: formatOrigin(compiled) }));
 }
 
-/** Returns the generated variable, output and `locals` blocks that connect a module to the circuit that calls it. */
+/** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [
   ...[...variables.values(), ...outputs.values()].filter(({ name }) => isGeneratedName(name)).map(valueBlock),
   localsBlock(locals.get(inheritedHostsLocalName)!),

@@ -13,8 +13,8 @@ import { getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
 
 /**
- * Generates `NAME.circuit.tf` for each `NAME.circuit.hcl`, and the override file if it is needed. The output is
- * deterministic.
+ * Generates `NAME.circuit.tf` for each `NAME.circuit.hcl`. If needed, also generates `conn3x_override.tf`, which
+ * declares the provider. The output is deterministic.
  *
  * @param configuration a configuration without errors
  * @returns the file contents, keyed by file name
@@ -58,7 +58,7 @@ function emitFile(source: ParsedFile, configuration: Configuration): string {
   return withHeader(name, formatText(text));
 }
 
-/** Returns the source text of an HCL file with each circuit replaced by its generated blocks. */
+/** Returns the text of an HCL file with each `circuit` block replaced by the OpenTofu blocks that it compiles to. */
 function replaceCircuits(source: ParsedFile, configuration: Configuration): string {
   const { text } = source.file;
   let written = "";
@@ -71,7 +71,7 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
   return written + text.slice(from);
 }
 
-/** Prints a JSON source file as HCL, with each circuit replaced by its generated blocks. */
+/** Prints a JSON source file as HCL, with each `circuit` block replaced by the OpenTofu blocks that it compiles to. */
 const printJsonSource = (source: ParsedFile, configuration: Configuration): string =>
   `${source.body.items
     .filter((item) => item.kind === "block")

@@ -75,8 +75,8 @@ function objectToJson(
 const formatInterpolation = (expression: Expression): string => `\${${printExpression(expression)}}`;
 
 /**
- * Parses a number literal that JSON can represent with the same spelling. Returns undefined for `0755`, `1E-3` and
- * numbers that would lose digits.
+ * Converts a number literal to a JSON number if its text stays exactly the same. Returns undefined for `0755`, `1E-3`
+ * and numbers that would lose digits.
  */
 function numberToJson(text: string): number | undefined {
   const number = Number(text);
@@ -104,7 +104,8 @@ function joinParts(parts: readonly TemplatePart[]): string {
       const text = escapeSequences(part.value);
       const next = parts[index + 1];
       if (next === undefined) return text;
-      // A `$` directly before `${` would escape it.
+      // A literal `$` directly before `${` would form the escape sequence `$${`, so emit it as an interpolation. The
+      // same applies to `%` before `%{`.
       return text.replace(next.kind === "interpolation" ? /(?<!\$)\$+$/ : /(?<!%)%+$/, '${"$&"}');
     })
     .join("");

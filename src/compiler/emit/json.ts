@@ -9,7 +9,8 @@ import { expressionToJson } from "./json-expression.ts";
 import { getOverrideSource } from "./override-file.ts";
 
 /**
- * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`, and the override file if it is needed.
+ * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`. If needed, also generates `conn3x_override.tf.json`,
+ * which declares the provider.
  *
  * @param configuration a configuration without errors
  * @returns the file contents, keyed by file name

@@ -11,7 +11,8 @@ export interface DirectoryGeneratedFiles {
    */
   readonly directory: string;
   /**
-   * The file contents, keyed by file name. If the map is empty, previously generated files still have to be removed.
+   * The generated file contents, keyed by file name. Even if the map is empty, the caller must remove stale generated
+   * files from the directory.
    */
   readonly outputs: ReadonlyMap<string, string>;
 }
@@ -31,7 +32,7 @@ export const emitTree = (
     outputs: emit(one),
   }));
 
-/** Returns a configuration and the configurations of all its local modules, each once and starting with the root. */
+/** Returns the given configuration followed by the configurations of all its local modules, without duplicates. */
 export function collectConfigurations(configuration: Configuration): readonly Configuration[] {
   const found = new Set<Configuration>();
   const visit = (one: Configuration): void => {

@@ -24,7 +24,10 @@ export function resourceBlock(resource: Resource): Block {
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }
 
-/** Builds the `module "CIRCUIT__NAME"` block for a module in a circuit. */
+/**
+ * Builds the OpenTofu block for a nested module call. For example, module "nginx" in `circuit "web"` becomes
+ * `module "web__nginx"`.
+ */
 export function moduleBlock({ name, source, member, forEach, inputs, dependsOn, range }: ModuleCall): Block {
   const build = buildAt(range);
   const items = [

@@ -1,6 +1,4 @@
-/**
- * @module Reads the names, addresses and settings of a circuit's hosts from their expressions, without evaluating them.
- */
+/** @module Reads host names, addresses and settings from the `hosts` argument without evaluating it. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";

@@ -1,8 +1,9 @@
 /**
- * @module Normalises a circuit's `hosts` to the form `{ web1 = { name, address, port, …, vars } }`.
+ * @module Normalises the `hosts` argument to the form `{ web1 = { name, address, port, …, vars } }`.
  *
- * If the structure of the expression is known, it is rewritten directly, so that partly unknown values keep their known
- * parts. Otherwise the generated expression uses `try` to handle each possible form.
+ * If the structure of the expression is known at compile time, it is rewritten directly, so that one value that is
+ * unknown during the plan does not make the others unknown. Otherwise, the generated expression uses `try` to handle
+ * each possible form.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -28,18 +29,21 @@ import { inferElementShape, inferForValueShape, inferShape, type VariablesAndLoc
 import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal-expressions.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
-/** The normalised hosts expression of a circuit, and the information about the hosts that is known at compile time. */
+/** The normalised `hosts` expression, together with the details of the hosts that are known at compile time. */
 export interface NormalisedHosts {
   readonly expression: Expression;
-  /** Whether the hosts are inherited from a calling circuit, with their logins in `ssh` and `circuit_ssh`. */
+  /**
+   * Whether a module inherits these hosts from its caller. If so, each host has its SSH settings in the `ssh` and
+   * `circuit_ssh` attributes.
+   */
   readonly areInherited?: boolean;
-  /** The names of the login settings that at least one host may set, excluding the address. */
+  /** The names of the SSH settings that at least one host may set, excluding the address. */
   readonly settings: ReadonlySet<string>;
-  /** The names of the login settings that are known to be non-null on every host. */
+  /** The names of the SSH settings that are known to be non-null on every host. */
   readonly nonNull: ReadonlySet<string>;
-  /** The expressions of the login secrets that appear directly in the host definitions. */
+  /** The expressions for SSH secrets, such as passwords, that are written directly in the host definitions. */
   readonly secrets: readonly Expression[];
-  /** The names of the settings that the hosts' bastions may have. */
+  /** The names of the settings, such as `port`, that may be set in any host's `bastion` list. */
   readonly jumpHostSettings: ReadonlySet<string>;
   /** The host names, if they are all literals. */
   readonly names: readonly string[] | undefined;
@@ -181,7 +185,10 @@ const findSecrets = (settings: ReadonlyMap<string, Expression>): readonly Expres
   ...findJumpHostSecrets(settings.get("bastion")),
 ];
 
-/** Returns the secret expressions of a host that is an object literal, or an empty list for any other host. */
+/**
+ * Returns the expressions that set a host's secrets, such as its password. Returns an empty list unless the host is an
+ * object literal.
+ */
 const findHostSecrets = (value: Expression): readonly Expression[] =>
   value.kind === "object" && hasPlainShape(value)
     ? findSecrets(readHostObject(value, () => undefined).settings)
@@ -231,8 +238,8 @@ function buildHostObject(
 }
 
 /**
- * Normalises a host's `groups` to a list. Null means no groups, but any other value that is not a collection causes an
- * error.
+ * Normalises a host's `groups` to a list. Null becomes an empty list, and any other value that is not a collection
+ * causes an error.
  */
 function normaliseGroups(groups: Expression): Expression {
   const build = buildAt(groups);
@@ -263,8 +270,8 @@ function nameFromKey(key: Expression): Expression {
 }
 
 /**
- * Wraps a host name in an expression that fails if the name is invalid. In particular, a name must not contain the `/`
- * that separates it from a step's `for_each` key.
+ * Wraps a host name in an expression that fails if the name is invalid. In particular, a name must not contain `/`,
+ * which is the separator in instance keys of the form `HOST/KEY`.
  */
 function buildValidatedName(name: Expression): Expression {
   const build = buildAt(name);

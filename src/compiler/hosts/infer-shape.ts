@@ -1,6 +1,6 @@
 /**
- * @module Infers the shapes of host and login values at compile time: whether they are strings or objects, and which
- * attributes the objects may have. This keeps the compiled output short and omits secrets that cannot be set.
+ * @module Infers at compile time whether `hosts` and `ssh` values are strings or objects, and which attributes the
+ * objects may have. The compiler can then omit unused settings and secrets from its output.
  */
 import type { Expression, ForExpression } from "../../lang/hcl/syntax-tree.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
@@ -9,7 +9,10 @@ import { isKnownString, literalKey } from "./literal-expressions.ts";
 import { memoiseLocalAnalysis } from "./local-value-analysis.ts";
 import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
-/** The input variables and local values that static analysis can follow references to. */
+/**
+ * The input variables and local values of a module, which static analysis uses to resolve `var.*` and `local.*`
+ * references.
+ */
 export interface VariablesAndLocals {
   readonly variables: ReadonlyMap<
     string,
@@ -27,8 +30,8 @@ interface ShapeInferenceContext extends Pick<VariablesAndLocals, "variables"> {
 }
 
 /**
- * The inferred value of a `for` variable. It is `"instance"` for an instance of another provider's resource, and
- * undefined if nothing can be inferred.
+ * The inferred type of a `for` loop variable. It is `"instance"` if the loop iterates over another provider's resource,
+ * such as `aws_instance.web`, and undefined if the type cannot be inferred.
  */
 type InferredLoopVariable = ValueShape | "instance" | undefined;
 
@@ -155,7 +158,10 @@ function inferCallShape(
     : undefined;
 }
 
-/** Infers the shape of `var.NAME` from its type constraint, and of `local.NAME` from its expression. */
+/**
+ * Infers the structure (string or object) of `var.NAME` from its type constraint, or of `local.NAME` from its
+ * expression.
+ */
 function inferNamedValueShape(
   { object, name }: Expression & { readonly kind: "attributeAccess" },
   context: ShapeInferenceContext,

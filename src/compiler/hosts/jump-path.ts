@@ -1,7 +1,7 @@
 /**
  * @module Compiles the SSH settings that route a connection through other hosts: `proxy_jump`, `proxy_command` and
- * `bastion`. They are overridden as a group. For example, `proxy_jump` on a step replaces the circuit's `bastion`
- * blocks.
+ * `bastion`. They are overridden as a group. For example, `proxy_jump` on a step replaces any `bastion` blocks that the
+ * step would inherit.
  */
 
 import {
@@ -17,8 +17,8 @@ import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { isNullLiteral, literalKey } from "./literal-expressions.ts";
 
 /**
- * The value of an SSH setting at one precedence level: the step or handler, the host, the circuit or the calling
- * circuit.
+ * One possible value for an SSH setting. A setting can be defined in several places, such as on a step and on its host,
+ * and the non-null value with the highest precedence wins.
  */
 export interface SshSettingCandidate {
   readonly expression: Expression;
@@ -31,14 +31,17 @@ export interface SshSettingCandidate {
 }
 
 /**
- * The `proxy_jump`, `proxy_command` and `bastion` settings at one precedence level, such as the step or the circuit.
- * Lists of levels start with the highest precedence.
+ * The `proxy_jump`, `proxy_command` and `bastion` settings that are defined in one place, such as on a step or on a
+ * host. Arrays of this type are sorted from highest to lowest precedence.
  */
 export type ProxySettingsLevel = Readonly<Partial<Record<JumpPathSetting, SshSettingCandidate>>>;
 
-/** The jump hosts of a login. */
+/** The jump hosts (bastions) that an SSH connection passes through. */
 export interface JumpHosts {
-  /** The object literals of the jump hosts, or undefined if the list is computed or may come from several levels. */
+  /**
+   * The object literal of each jump host. Undefined if the list is computed, or if it is not known until evaluation
+   * which of several lists applies.
+   */
   readonly jumpHosts: readonly Expression[] | undefined;
   /** An expression for the list of jump host objects. It never evaluates to null. */
   readonly list: Expression;
@@ -46,8 +49,8 @@ export interface JumpHosts {
 }
 
 /**
- * Returns the precedence levels (step, host, circuit) whose proxy settings may take effect. A value that is known to be
- * non-null overrides all lower levels, so they are dropped.
+ * Filters out SSH proxy settings that can never take effect. For example, if a step sets `proxy_jump` to a literal
+ * string, the proxy settings of its host are dropped.
  */
 export function selectRelevantLevels(levels: readonly ProxySettingsLevel[]): readonly ProxySettingsLevel[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
@@ -59,8 +62,8 @@ const listSetSettings = (level: ProxySettingsLevel): readonly JumpPathSetting[] 
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
 /**
- * Checks whether different proxy settings compete, such as `proxy_jump` on a host and `bastion` on its circuit. In that
- * case, the effective setting is known only after evaluation.
+ * Checks whether different SSH proxy settings compete, such as `proxy_jump` on a step and `bastion` on its host. In
+ * that case, the effective setting is known only after evaluation.
  */
 export const hasMixedJumpPaths = (levels: readonly ProxySettingsLevel[]): boolean =>
   levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
@@ -116,8 +119,8 @@ function buildInnermostValue(
 
 /**
  * Builds the arguments of a `try` call that selects the proxy setting with the highest precedence. Each argument fails
- * if its setting is null. A comparison with null is avoided because a secret would then make the whole result
- * sensitive.
+ * if its setting is null. This avoids `== null`, which would make the whole result sensitive if the setting contains a
+ * secret.
  */
 function buildProbes(
   name: JumpPathSetting,
@@ -127,7 +130,8 @@ function buildProbes(
 ): readonly Expression[] {
   return levels.flatMap((level, depth) => {
     const own = level[name];
-    // The level with the lowest precedence overrides nothing, so its other proxy settings can be ignored.
+    // A different proxy setting matters only if it can override `name`. That is impossible at the lowest precedence
+    // level, so ignore the other settings there.
     const isLast = depth === levels.length - 1;
     const others = isLast ? [] : listSetSettings(level).filter((other) => other !== name);
     const buildOverrideProbe = (other: JumpPathSetting): Expression =>

@@ -15,8 +15,8 @@ export function literalString(expression: Expression): string | undefined {
 }
 
 /**
- * Returns the string value of an object key, or undefined if the key is computed. A bare name, including `null`, stands
- * for itself. Numbers are normalised, so `1.50` becomes "1.5".
+ * Returns the string value of an object key, or undefined if the key is computed. An unquoted key, even `null`, is
+ * treated as a string. Numbers are normalised, so `1.50` becomes "1.5".
  */
 export function literalKey(key: Expression): string | undefined {
   if (key.kind === "variable") return key.name;

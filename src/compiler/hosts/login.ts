@@ -1,9 +1,9 @@
 /**
  * @module Builds the `ssh` block of a compiled resource.
  *
- * Each setting is resolved separately, in this order of precedence: the step or handler, the host, the circuit and, in
- * a called circuit, the login inherited from the caller. A setting that no level sets is omitted, so the provider's
- * default applies.
+ * Each setting is resolved separately, in this order of precedence: the step or handler, the host, the enclosing
+ * `circuit` block and, inside a module, the caller's SSH settings. If a setting is not defined anywhere, it is omitted
+ * so that the provider's default applies.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -34,7 +34,10 @@ import {
 } from "./jump-path.ts";
 import { isNeverNull, isNullLiteral } from "./literal-expressions.ts";
 
-/** The sources of SSH settings in order of precedence: the step or handler, then the host, then the circuit. */
+/**
+ * The sources of SSH settings in order of precedence: the step or handler, then the host, then the enclosing `circuit`
+ * block.
+ */
 export interface SshSettingSources {
   readonly member: SshDeclaration | undefined;
   /** The target host, or undefined when building settings that are shared by all hosts. */
@@ -42,25 +45,26 @@ export interface SshSettingSources {
   readonly circuit: SshDeclaration | undefined;
 }
 
-/** The target host of a login. */
+/** The host that an SSH connection is made to, with accessors for its address and SSH settings. */
 export interface LoginTargetHost {
   readonly address: (build: SyntaxNodeBuilder) => Expression;
-  /** Returns the host's own value for a login setting, or undefined if the host does not set it. */
+  /** Returns the value of an SSH setting from the host's definition, or undefined if the host does not set it. */
   readonly setting: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate | undefined;
   /**
-   * Returns the value that a module inherits from its calling circuit. The name is either a non-secret SSH setting or
-   * `login`, which identifies the caller's secrets. Absent outside modules.
+   * Returns an SSH setting that a module inherits from its caller. `name` is a non-secret setting, or `login` for the
+   * key under which the provider stores the caller's secrets. This function is defined only inside modules.
    */
   readonly inheritedSetting?: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate;
 }
 
 /**
- * Builds the `ssh` block of a resource, without secrets.
+ * Builds the `ssh` block of a resource. Secrets are left out, and the block refers to them by a key in the provider's
+ * `circuit_logins` map.
  *
- * @param entry an expression for the name of the `circuit_logins` entry that holds the secrets
+ * @param entry an expression for that key
  * @param origin the source range to assign to the block
- * @param report receives errors in the settings of the step or handler. {@link checkCircuitLogin} checks the circuit's
- *   settings.
+ * @param report receives errors in the step's or handler's own settings. {@link checkCircuitLogin} checks the settings
+ *   of the enclosing `circuit` block.
  */
 export function buildLoginBlock(
   sources: SshSettingSources,
@@ -78,7 +82,7 @@ export function buildLoginBlock(
   ]);
 }
 
-/** Builds a circuit's login as an object without the address, for passing to a module. */
+/** Builds an object with the non-secret SSH settings to pass to a module. The host address is not included. */
 export function buildLoginObject(
   sources: SshSettingSources,
   entry: Expression | undefined,
@@ -89,7 +93,7 @@ export function buildLoginObject(
   return build.object({ ...settings, ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }) });
 }
 
-/** Resolves the settings and jump hosts of a login that are not secret and may therefore be stored in the state. */
+/** Resolves the non-secret SSH settings and jump hosts of a connection, which are safe to store in the state. */
 function resolveNonSecretLogin(
   sources: SshSettingSources,
   entry: Expression | undefined,
@@ -154,8 +158,8 @@ function collectJumpPathLevels(
 }
 
 /**
- * Builds the value of one SSH setting. A step overrides its host, which overrides the circuit. Returns undefined if the
- * setting is not set anywhere.
+ * Builds the value of one SSH setting. The step's value takes precedence, then the host's, then the enclosing `circuit`
+ * block's. Returns undefined if the setting is not defined anywhere.
  */
 export function resolveLoginSetting(
   name: string,
@@ -176,7 +180,7 @@ export function resolveLoginSetting(
   );
 }
 
-/** Reports invalid references in the login settings of a circuit. */
+/** Reports invalid references in the `ssh` settings of a `circuit` block. */
 export function checkCircuitLogin(
   ssh: SshDeclaration | undefined,
   scope: CircuitNameScope,
@@ -217,7 +221,7 @@ function getDeclaredSetting(
 }
 
 /**
- * Returns the login target for one of the circuit's hosts.
+ * Returns the address and SSH settings for connecting to a host from the `hosts` map.
  *
  * @param host builds the expression for the host object
  */
@@ -244,8 +248,8 @@ export const circuitHostTarget = (
 });
 
 /**
- * Returns the default login for a `run_on` target outside the circuit. The caller adds the target's address and
- * settings.
+ * Returns the default SSH settings for a step that `run_on` delegates to a host outside the `hosts` map. The caller
+ * must add that host's address and settings.
  *
  * @param host builds the expression for the host that the step is delegated from
  */
