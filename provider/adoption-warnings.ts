@@ -1,6 +1,6 @@
 /**
- * @module Warns when a plan adopts an existing object and overwrites its settings. OpenTofu and Terraform show only
- * "will be created" for such an object.
+ * @module Warns when a plan takes over an object that already exists on the host, such as a file, and overwrites its
+ * settings. OpenTofu and Terraform would show only "will be created".
  */
 
 import type { PlanResponse, Provider } from "../src/core/index.ts";
@@ -21,7 +21,7 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
   async planResource(request) {
     const response = await provider.planResource(request);
     const { found, action } = response.decision;
-    // Skip replacements. The engine plans them a second time as a create, which would duplicate the warning.
+    // Skip replacements. OpenTofu plans a replacement a second time as a create, so the warning would appear twice.
     if (found !== "different" || action === "replace") return response;
     const names = findOverwrittenSettings(
       provider.schema.resources.get(request.type)!,

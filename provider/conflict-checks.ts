@@ -1,9 +1,9 @@
 /**
- * @module Reports a planned instance that conflicts with another instance of the same run. An engine plans instances
- * one at a time, so only the provider can compare them.
+ * @module Detects resource instances that manage the same object on a host with conflicting settings. OpenTofu plans
+ * instances one at a time, so only the provider can compare them.
  *
- * The protocol does not include the address of the instance in a call. Messages therefore name the resource type,
- * object and settings of both instances, and the engine adds the address of the one that was planned later.
+ * The plugin protocol does not send resource addresses. Errors therefore describe both instances by type, ID and
+ * settings, and OpenTofu adds the address of the instance that was planned second.
  */
 import {
   createConflictIndex,
@@ -21,18 +21,21 @@ import { isConfigurable } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 
 /**
- * Wraps a provider so that planning an instance fails if it conflicts with an instance that was planned earlier.
+ * Wraps a provider so that planning a resource instance fails if an earlier instance manages the same host object with
+ * conflicting settings.
  *
- * @param conflicts the index of planned instances, shared by all providers of a run
- * @param isActive returns whether the check is enabled. It is unnecessary if the caller checks the complete plan
- *   afterwards.
+ * @param conflicts the instances planned so far, shared by all providers in a run
+ * @param isActive returns whether to run the check. A caller that checks the complete plan afterwards can turn it off.
  */
 export function withConflictChecks(
   provider: Provider,
   conflicts: ObjectConflictDetector,
   isActive: () => boolean = () => true,
 ): Provider {
-  /** The aliases that hosts reported for their objects during the refresh, keyed by {@link hostObjectKey}. */
+  /**
+   * Other names for each host object, such as a path with its symlinks resolved. They are collected during the refresh
+   * and keyed by {@link hostObjectKey}.
+   */
   const namesFromReads = new Map<string, RealNames>();
   return {
     ...provider,
@@ -56,9 +59,9 @@ export function withConflictChecks(
 }
 
 /**
- * Applies {@link withConflictChecks}, but starts with an empty index each time the provider is configured. OpenTofu
- * reconfigures the provider for each phase (graph walk), such as plan and apply, and an instance must not conflict with
- * itself from an earlier phase.
+ * Adds checks for conflicting resources, and resets them each time the provider is configured. OpenTofu reconfigures
+ * the provider between plan and apply. Without the reset, a resource that is planned in both phases would conflict with
+ * itself.
  */
 export function withConflictChecksPerWalk(provider: Provider): Provider {
   let walk = withConflictChecks(provider, createConflictIndex());

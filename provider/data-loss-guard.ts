@@ -1,9 +1,10 @@
 /**
- * @module Protects data under plain OpenTofu and Terraform. The provider warns of every change that deletes data, and reports
- * the removal of an object that another instance of the same plan still declares.
+ * @module Guards against data loss when users run OpenTofu or Terraform directly. The plan warns about every change
+ * that deletes data, and reports when destroying one resource would delete a host object that another resource still
+ * manages.
  *
- * The provider cannot keep such an object, as `conn3x apply` does. The engine applies a plan with a new provider process, which
- * is not called for unchanged instances. Failing the plan is the only way to prevent the deletion.
+ * `conn3x apply` can keep such an object, but the provider cannot. OpenTofu starts a new provider process for the apply
+ * and does not call it for unchanged resources, so failing the plan is the only way to prevent the deletion.
  */
 import {
   describeDataLoss,
@@ -51,8 +52,9 @@ export function guardRemovals(provider: Provider): Provider {
     };
   };
   /**
-   * Reads the aliases of a host object that will be destroyed. The refresh cannot be relied on for them: Terraform may
-   * plan a destroy before it refreshes the object, and `-refresh=false` skips the refresh.
+   * Fetches other names for an object that will be destroyed, such as its path with symlinks resolved. The refresh may
+   * not have provided them, because Terraform can plan a destroy before refreshing and `-refresh=false` skips the
+   * refresh.
    */
   const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
     if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
@@ -82,8 +84,8 @@ export function guardRemovals(provider: Provider): Provider {
   return {
     ...provider,
     configure(config) {
-      // The engine configures the provider at the start of each plan or apply phase, so discard the previous phase's
-      // data.
+      // OpenTofu configures the provider at the start of each plan or apply phase, so forget the resources that were
+      // recorded in the previous phase.
       claims = new ManagedObjectRegistry();
       checkMembers = createMemberCheck();
       return provider.configure(config);
@@ -103,8 +105,8 @@ export function guardRemovals(provider: Provider): Provider {
 }
 
 /**
- * Returns a name for an object in messages. The engine adds no address to the diagnostics of a resource that is no
- * longer configured.
+ * Formats an object's type and ID for messages, as in `conn3x_file "/etc/motd"`. This is needed because OpenTofu does
+ * not show the address of a resource that was removed from the configuration.
  */
 function objectName(type: string, object: Value): string {
   const id = getPath(object, at("id"))?.data;

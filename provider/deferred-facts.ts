@@ -1,7 +1,7 @@
 /**
- * @module Limits the first plan of `conn3x_facts` to the facts that no step can change. An engine plans again during
- * the apply, in a new provider process and after earlier resources have changed the host. If a value differs at that
- * point, the engine fails with "Provider produced inconsistent final plan".
+ * @module Plans host facts that could change during the apply as "known after apply" when a `conn3x_facts` resource is
+ * created. OpenTofu plans each resource again during the apply, after earlier resources have changed the host. If a
+ * known fact differed at that point, it would fail with "Provider produced inconsistent final plan".
  */
 import type { Provider } from "../src/core/index.ts";
 import { getFields } from "../src/revision/proposed-object.ts";

@@ -1,7 +1,7 @@
 /**
- * @module The handshake between OpenTofu and a provider process. The engine passes environment variables, and the
- * provider responds with one line on stdout. A provider that is already running is announced in `TF_REATTACH_PROVIDERS`
- * instead.
+ * @module Implements the startup handshake between OpenTofu and the provider. OpenTofu passes its parameters in
+ * environment variables, and the provider replies with one line on stdout. To use a provider that is already running,
+ * OpenTofu reads `TF_REATTACH_PROVIDERS` instead.
  * Source: the plugin protocol of OpenTofu and go-plugin's documentation of its handshake.
  */
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
@@ -20,21 +20,22 @@ export const protocolVersion = 6;
 /** The format version of the handshake line. */
 const handshakeVersion = 1;
 
-/** The connection parameters that the engine passes in environment variables. */
+/** The connection parameters that OpenTofu or Terraform passes to the provider in environment variables. */
 export interface PluginHandshake {
   /** The certificate that the client will present, or undefined if the client does not use TLS. */
   readonly clientCertificatePem: string | undefined;
   /** The directory in which the socket must be created, if the client specifies one. */
   readonly socketDirectory: string | undefined;
   /**
-   * Whether the client supports this provider's protocol version. If not, the client reports the error after reading
-   * the handshake line.
+   * Whether OpenTofu supports this provider's protocol version. If it does not, OpenTofu reports the mismatch itself
+   * after the handshake.
    */
   readonly compatible: boolean;
 }
 
 /**
- * Reads the handshake parameters from the environment. Returns undefined if the process was not started by an engine.
+ * Reads the plugin handshake parameters from the environment. Returns undefined if the process was not started by
+ * OpenTofu or Terraform.
  */
 export function readHandshake(environment: NodeJS.ProcessEnv): PluginHandshake | undefined {
   if (environment[magicCookie.name] !== magicCookie.value) return undefined;
@@ -46,7 +47,7 @@ export function readHandshake(environment: NodeJS.ProcessEnv): PluginHandshake |
   };
 }
 
-/** Formats the line that gives the client the socket path and the server certificate to expect. */
+/** Formats the go-plugin handshake line, from which OpenTofu reads the provider's socket path and TLS certificate. */
 export function handshakeLine(socketPath: string, certificate: Certificate | undefined): string {
   const encoded = certificate?.der.toString("base64").replace(/=+$/, "") ?? "";
   return `${handshakeVersion}|${protocolVersion}|unix|${socketPath}|grpc|${encoded}\n`;
@@ -59,9 +60,9 @@ export function handshakeLine(socketPath: string, certificate: Certificate | und
 export const providerAddress = "registry.opentofu.org/conn3x/conn3x";
 
 /**
- * Returns the value of `TF_REATTACH_PROVIDERS` that attaches an engine to a socket opened by `serve` without TLS.
+ * Builds the `TF_REATTACH_PROVIDERS` value that makes OpenTofu connect to an already running provider, without TLS.
  *
- * @param pid the ID of the serving process, which OpenTofu monitors to detect that the provider has exited
+ * @param pid the provider's process ID, which OpenTofu monitors to detect that the provider has exited
  */
 export function reattachVariable(socketPath: string, pid = process.pid): string {
   return JSON.stringify({

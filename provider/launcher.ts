@@ -1,12 +1,12 @@
 /**
- * @module The entry point of the provider executable. It runs the embedded bundle of `main.ts` with a V8 code cache,
- * because an engine starts its provider several times per command. The cache cannot be stored next to the executable,
- * since the dependency lock file has a checksum of that directory.
+ * @module The entry point of the provider executable. It uses a V8 code cache to start faster, because OpenTofu starts
+ * the provider several times per command. The cache is stored in the user's cache directory, because writing next to
+ * the executable would break the checksum in `.terraform.lock.hcl`.
  */
 import { createUserCache } from "../src/platform/v8/cache-file.ts";
 import { runCached } from "../src/platform/v8/code-cache.ts";
 
-/** Returns the source code of the bundle. `scripts/bundle.mjs` defines this function. */
+/** Returns the provider's bundled JavaScript source. `scripts/bundle.mjs` injects this function at build time. */
 declare function readBundleSource(): string;
 declare const bundleSha256: string;
 

@@ -1,8 +1,7 @@
 /**
- * @module Warns under plain OpenTofu and Terraform if one resource instance removes a list entry, such as an authorized
- * key, that another instance still declares.
- * The engine does not call the provider for unchanged instances during the apply, so the provider cannot preserve the
- * entry.
+ * @module Warns if one resource removes a list entry, such as an authorized key, that another resource still declares.
+ * When users run OpenTofu or Terraform directly, the provider cannot preserve the entry, because it is not called for
+ * unchanged resources during the apply.
  */
 import { memberNames, type ObjectChange } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
@@ -20,8 +19,8 @@ export function createMemberCheck(): (change: ObjectChange) => readonly Diagnost
   return ({ type, decision, before, after }) => {
     const declared = membersOnHost(type, after);
     if (decision.action === "none") return recordAndFindConflicts(declared, kept, dropped);
-    // Collect the list entries from before the change. If the new entries are unknown at plan time, all old ones count
-    // as removed.
+    // Collect the entries, such as authorized keys, that the resource had before this change. If its new entries are
+    // unknown at plan time, treat all the old ones as removed.
     const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
     return recordAndFindConflicts(
       former.filter((member) => !declared.includes(member)),

@@ -5,7 +5,7 @@ import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
 import { runProviderProcess } from "./process.ts";
 
 void runProviderProcess({
-  // These modules load lazily so that the resource kinds and the SSH client do not delay the handshake.
+  // Load these modules lazily so that the resource types and the SSH client do not delay the plugin handshake.
   openProvider: async () => {
     const [
       { createProvider },
@@ -26,10 +26,10 @@ void runProviderProcess({
       import("./deferred-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
-    // This call changes V8 flags, which invalidates the code cache of Node's built-in modules. It is made this late
-    // because most of those modules are loaded by now.
+    // Changing V8 flags invalidates the code cache for Node's built-in modules, so wait until most of them have been
+    // loaded.
     keepHeapSmallWhileWaiting();
-    // An engine starts its providers in the directory of the root module.
+    // OpenTofu and Terraform start providers in the root module's directory, so load plug-ins from there.
     const { problems } = await loadPlugins(process.cwd(), process.env);
     const provider = createProvider({ sessions: createSessionPool(), problems });
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));

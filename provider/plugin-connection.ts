@@ -12,26 +12,32 @@ import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
-/** The dependencies of a connection. */
+/** The options for serving the plugin protocol on one connection. */
 export interface PluginConnectionOptions {
-  /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */
+  /**
+   * Creates the provider for this connection when the first RPC arrives. The provider is closed when the connection
+   * ends.
+   */
   readonly openProvider: () => Provider | Promise<Provider>;
   readonly log: LogWriter;
   readonly faults?: UncaughtErrorGuard;
   /**
-   * Called when the client requests that the process shut down. A client that attached to a running provider never
-   * requests this.
+   * Called when OpenTofu sends a shutdown request. OpenTofu does not send one if it connected through
+   * `TF_REATTACH_PROVIDERS`.
    */
   readonly onShutdown?: () => void;
 }
 
-/** A client's connection with its own gRPC server and provider. */
+/**
+ * An open connection from OpenTofu or Terraform. Each connection is served by a separate gRPC server and provider
+ * instance.
+ */
 export interface PluginConnection {
-  /** Stops the calls in progress and closes the provider. It may be called more than once. */
+  /** Cancels any RPCs in progress and closes the provider. It is safe to call this method more than once. */
   close(): Promise<void>;
 }
 
-/** The time in milliseconds that a closing connection has to send its remaining responses. */
+/** How long to wait for pending responses to be sent before a connection is forcibly closed, in milliseconds. */
 const closeTimeoutMs = 500;
 
 /** Starts to serve the plugin protocol on a socket. The caller has already authenticated the client. */
@@ -45,8 +51,8 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
     }));
     return context;
   };
-  // Message sizes are unlimited, because the client is the trusted engine and a plan that contains large files is
-  // large.
+  // Disable gRPC's message size limits, because messages can include the contents of large files. This is safe because
+  // the only client is OpenTofu or Terraform.
   const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
   addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
   const services = addPluginServices(server, onShutdown);
@@ -71,8 +77,8 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
 }
 
 /**
- * Registers the provider's RPCs. gRPC responds to any other method with the status Unimplemented, which the engine
- * treats as unsupported.
+ * Registers the provider's RPCs with the gRPC server. Calls to any other method return the Unimplemented status, which
+ * OpenTofu treats as an unsupported feature.
  */
 function addProviderService(
   server: Server,

@@ -24,8 +24,8 @@ const healthResponse = createCodec(HealthCheckResponseSchema);
 const serving = () => healthResponse.encode({ status: ServingStatus.SERVING });
 
 /**
- * The service names that the health check accepts: the empty name for the whole server, and the name that go-plugin
- * uses.
+ * The service names that the gRPC health check accepts. An empty string refers to the whole server, and go-plugin
+ * checks `plugin`.
  */
 const healthyServices = new Set(["", "plugin"]);
 
@@ -55,7 +55,7 @@ export function defineRawMethod(
 
 /** A handle for the go-plugin services of one connection. */
 export interface PluginServices {
-  /** Ends the streams that are held open, so that the connection can close. */
+  /** Ends the long-lived gRPC streams so that the connection can close. */
   endStreams(): void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * @module Runs a provider process that an engine has started: performs the handshake, serves requests and cleans up on
- * exit.
+ * @module Manages the lifecycle of the provider process. It performs the handshake with OpenTofu, serves requests and
+ * cleans up on exit.
  */
 import type { Provider } from "../src/core/index.ts";
 import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
@@ -12,11 +12,10 @@ import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
 import { createUncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
-/** The dependencies of {@link runProviderProcess}. */
 export interface ProviderProcessOptions {
   /** Creates the provider. It is called after the handshake, so it does not delay startup. */
   readonly openProvider: () => Provider | Promise<Provider>;
-  /** Returns the version for the message that a user sees after starting the program by hand. */
+  /** Returns the provider's version, which is printed if a user runs the executable directly. */
   readonly loadVersion: () => Promise<string>;
 }
 
@@ -39,7 +38,8 @@ export async function runProviderProcess({
     process.exitCode = 1;
     return;
   }
-  // Writes to these pipes fail once OpenTofu has exited. That must not terminate the process before it has cleaned up.
+  // Ignore write errors on stdout and stderr. They occur once OpenTofu has exited, and would otherwise crash the
+  // provider before it can clean up.
   process.stdout.on("error", () => undefined);
   process.stderr.on("error", () => undefined);
   const log = createLog(process.env, (line) => process.stderr.write(line));
@@ -77,7 +77,7 @@ export async function runProviderProcess({
     });
     process.stdout.write(handshakeLine(socketDirectory.path, certificate));
   } catch (error) {
-    // The engine shows stdout to the user verbatim, but does not show stderr.
+    // Write the error to stdout, because OpenTofu shows a failed provider's stdout to the user but hides its stderr.
     process.stdout.write(`The Conn3x provider failed to listen on a socket: ${systemErrorText(error)}\n`);
     end(1);
   }
@@ -108,8 +108,8 @@ function createShutdown(
 }
 
 function exitOnSignalOrParentExit(end: (status: number) => void): void {
-  // Ctrl-C signals the whole process group. OpenTofu then sends a stop request, and calls in progress must be able to
-  // finish.
+  // Ignore SIGINT, which Ctrl-C sends to the whole process group. OpenTofu sends a stop request instead, which lets
+  // running operations finish cleanly.
   process.on("SIGINT", () => undefined);
   // The exit statuses follow the shell convention of 128 plus the signal number.
   process.on("SIGTERM", () => end(143));

@@ -1,9 +1,8 @@
 /**
- * @module Serves the plugin protocol on a Unix socket, either to the engine that started this process or to an engine
- * that attaches to it.
+ * @module Serves the plugin protocol to OpenTofu or Terraform on a Unix socket.
  *
- * Every connection has a separate provider instance. An attached engine opens one connection per provider configuration
- * (alias), and one configuration must never affect the resources of another.
+ * Each connection gets a separate provider instance. With `TF_REATTACH_PROVIDERS`, OpenTofu opens one connection per
+ * provider alias, and the aliases must not share their configuration.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -13,7 +12,6 @@ import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 import type { PluginConnection, PluginConnectionOptions } from "./plugin-connection.ts";
 
-/** The options of {@link serve}. */
 export interface ProviderServerOptions extends PluginConnectionOptions {
   /** The path of the socket. Its directory must be inaccessible to other users. */
   readonly socketPath: string;
@@ -37,7 +35,7 @@ export async function serve(options: ProviderServerOptions): Promise<ProviderSer
   const connections = new Set<Promise<PluginConnection>>();
   const accept = (socket: Socket): void => {
     socket.on("error", (error) => log("debug", "connection failed", { error: systemErrorText(error) }));
-    // The gRPC and protobuf libraries load lazily so that they do not delay the handshake line.
+    // Load the gRPC and protobuf libraries lazily so that they do not delay the startup handshake with OpenTofu.
     const connection = import("./plugin-connection.ts").then(({ openConnection }) =>
       openConnection(socket, options),
     );
@@ -73,11 +71,10 @@ const closeConnection = async (connection: Promise<PluginConnection>): Promise<v
   (await connection).close();
 
 /**
- * Creates a server that accepts only the client that presents exactly the announced certificate. TLS proves that the client has
- * the certificate's private key.
+ * Creates a TLS server that accepts a client only if it presents the certificate that OpenTofu passed at startup.
  *
- * The certificate is compared instead of being trusted as an authority. Node.js parses all of its built-in root certificates as
- * soon as a context has any authority, which takes over 20 ms at each start of the provider.
+ * The certificate is compared byte for byte instead of being configured as a CA. Configuring any CA makes Node.js parse
+ * all of its built-in root certificates, which adds over 20 ms to every provider start.
  */
 function createMutualTlsServer(
   { certificate, clientCertificatePem }: NonNullable<ProviderServerOptions["tls"]>,

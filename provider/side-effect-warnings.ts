@@ -1,11 +1,11 @@
 /**
- * @module Reports the side effects of a planned change as a warning, because the plugin protocol carries only objects
- * and diagnostics.
+ * @module Shows the side effects of a planned change, such as the removal of dependent packages, as a warning. The
+ * plugin protocol has no other way to add such information to a plan.
  */
 import type { Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 
-/** The maximum number of side effects that a warning lists. Any others are only counted. */
+/** The maximum number of side effects to list in a warning. The rest are summarized as "(and N more)". */
 const maxLines = 40;
 
 /** Wraps a provider so that its plans warn about side effects on the host, such as packages that are removed. */

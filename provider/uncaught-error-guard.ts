@@ -1,10 +1,8 @@
-/**
- * @module Fails the calls in progress when the process has an uncaught error.
- */
+/** @module Fails all pending RPCs when an uncaught exception occurs, so that OpenTofu does not wait forever. */
 
 /**
- * Reports errors that were thrown outside any call, such as in a socket event or a timer. The calls in progress might wait
- * forever after such an error, so each of them fails with a diagnostic.
+ * Handles errors that are thrown outside an RPC handler, such as in a socket event or a timer. Pending RPCs could hang
+ * after such an error, so they all fail with a diagnostic.
  */
 export interface UncaughtErrorGuard {
   /** Returns a promise that settles like `work`, but rejects early if `raise` is called first. */

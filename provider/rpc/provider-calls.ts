@@ -1,5 +1,6 @@
 /**
- * @module The calls that concern the provider as a whole: its schema, its configuration, its functions and stopping it.
+ * @module Implements the provider-level RPCs, which return schemas, configure or stop the provider, and call provider
+ * functions.
  */
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { callProviderFunction, providerFunctions } from "../../src/host/inventory/provider-functions.ts";
@@ -12,11 +13,14 @@ import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.t
 import { diagnosticsResponse, providerType, rpc } from "./rpc.ts";
 
 const capabilities = {
-  /** The provider plans destroys too, so that it can refuse them or warn about them. */
+  /**
+   * Makes OpenTofu call the provider when it plans a destroy, so that the provider can reject the destroy or warn about
+   * it.
+   */
   planDestroy: true,
-  /** The engine may reuse a schema from another process of this provider. */
+  /** Allows OpenTofu to use a cached schema instead of requesting it from every provider process. */
   getProviderSchemaOptional: true,
-  /** This lets the provider report its own error for a `moved` block between resource types. */
+  /** Lets the provider report a helpful error when a `moved` block changes the resource type. */
   moveResourceState: true,
 };
 
@@ -72,7 +76,10 @@ export const configureProvider = rpc(Provider.method.configureProvider, {
 const errorText = (problems: readonly Diagnostic[]): string =>
   problems.map(({ summary, detail }) => `${summary}. ${detail}`).join("\n");
 
-/** Stops the provider at the user's request. Calls in progress end cleanly and send their own responses. */
+/**
+ * Stops the provider when the user interrupts the run. RPCs that are in progress end cleanly and still return a
+ * response.
+ */
 export const stopProvider = rpc(Provider.method.stopProvider, {
   handle: (_, { provider, log }) => {
     log("info", "received a stop request");

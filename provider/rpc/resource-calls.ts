@@ -1,6 +1,4 @@
-/**
- * @module The calls that concern one instance of a resource or a data source.
- */
+/** @module Implements the plugin protocol's RPCs for resources and data sources. */
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
@@ -26,8 +24,8 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
 });
 
 /**
- * Returns an error for each write-only setting that is set. Used for engines that lack write-only support and would
- * store the values.
+ * Returns an error for each write-only attribute in the configuration. This applies to OpenTofu and Terraform before
+ * 1.11, which would store the values in the state.
  */
 function rejectWriteOnlySettings(schema: BlockSchema, object: Value): readonly Diagnostic[] {
   return writeOnlySettings(schema)
@@ -45,7 +43,10 @@ function rejectWriteOnlySettings(schema: BlockSchema, object: Value): readonly D
     );
 }
 
-/** Converts a stored object to the current schema. The engine calls it for every instance in every plan. */
+/**
+ * Upgrades a resource's stored state to the current schema version. OpenTofu calls this for every instance during each
+ * plan.
+ */
 export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
   handle: ({ typeName, version, rawState }, context) => {
     const type = resourceType(typeName, context);
@@ -95,7 +96,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       prior: fromKnownWireValue(request.priorState, type),
       config: fromWireValue(request.config, type),
       priorPrivate: request.priorPrivate,
-      // The engine plans destroys one at a time, so more of them may follow this request.
+      // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
     });
     return {
@@ -125,7 +126,7 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
       diagnostics: toWireDiagnostics(applied.diagnostics),
     };
   },
-  // The engine keeps the prior state when a response has errors and no state.
+  // On failure, return only diagnostics. OpenTofu keeps the prior state if the response does not include a new one.
   failed: diagnosticsResponse,
 });
 

@@ -105,9 +105,9 @@ function cachedSchemaType(schema: BlockSchema): Type {
 export const providerType = ({ provider }: RpcContext): Type => cachedSchemaType(provider.schema.provider);
 
 /**
- * Returns the object type of a resource type.
+ * Returns the value type (attribute names and types) that the schema of the named resource defines.
  *
- * @throws Error if the resource type does not exist. The engine normally checks this first.
+ * @throws Error if the resource type does not exist. OpenTofu normally checks this first.
  */
 export function resourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.resources.get(name);
@@ -116,9 +116,9 @@ export function resourceType(name: string, { provider }: RpcContext): Type {
 }
 
 /**
- * Returns the object type of a data source.
+ * Returns the value type (attribute names and types) that the schema of the named data source defines.
  *
- * @throws Error if the data source does not exist. The engine normally checks this first.
+ * @throws Error if the data source does not exist. OpenTofu normally checks this first.
  */
 export function dataSourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.dataSources.get(name);

@@ -17,7 +17,8 @@ type SentDiagnosticListener = (sent: Pick<Diagnostic, "code" | "summary" | "deta
 const sentListeners = new Set<SentDiagnosticListener>();
 
 /**
- * Calls the listener with the code, the short reason and the exact text of each diagnostic that this process sends to an engine.
+ * Registers a listener for the diagnostics that this process sends to OpenTofu or Terraform. The listener receives the
+ * text as sent, plus fields that the protocol cannot carry, such as the diagnostic code.
  *
  * @returns a function that removes the listener
  */

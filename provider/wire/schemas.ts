@@ -20,9 +20,9 @@ import {
 } from "./tfplugin6.generated.ts";
 
 /**
- * Converts a schema to its protocol message.
+ * Converts a schema to its plugin protocol message.
  *
- * @param version the version of the resource's state format. The provider's configuration schema has no version.
+ * @param version the resource's schema version. Omit it for the provider configuration, which is not versioned.
  */
 export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape<typeof SchemaSchema> {
   return { version: BigInt(version), block: encodeBlock(schema) };

@@ -16,7 +16,7 @@ import { waitUnlessAborted, waitWithTimeout } from "./timeouts.ts";
 
 export type ActiveAnalyzer = SelectedAnalyzer & { readonly analyzer: LoadedAnalyzer };
 
-/** The analysis of one plan by one analyzer. */
+/** A session in which one analyzer (a set of policy rules) checks one plan. */
 export interface AnalysisSession {
   /** Queues instances for analysis while planning is still in progress. */
   add(instances: readonly ResourceChange[]): void;

@@ -32,7 +32,7 @@ export interface LoadedAnalyzerSet {
   close(): Promise<void>;
 }
 
-/** Loads the analyzers that are declared in the configuration or named in `selection`. */
+/** Loads the analyzers (policy checks) that are declared in the configuration or selected on the command line. */
 export async function openAnalyzers(
   source: AnalyzedConfiguration,
   selection: AnalyzerSelection = { names: [] },
@@ -76,8 +76,8 @@ function createAnalysisMethods(
   source: AnalyzedConfiguration,
 ): Pick<LoadedAnalyzerSet, "onPlanned" | "analyze"> {
   let started: { readonly input: AnalyzerInput; readonly sessions: readonly AnalysisSession[] } | undefined;
-  // Analyzer settings can refer to input variables, so the sessions cannot start until the plan provides the variable
-  // values. A saved plan carries the values that it was created with.
+  // Analyzer settings can refer to input variables, so wait for the first part of the plan, which provides their
+  // values. A saved plan uses the values that it was created with.
   const start = (first: StreamedResourceChanges) => {
     const input = new AnalyzerInput(source, first);
     return { input, sessions: opened.map((one) => startSession(one, input)) };
@@ -90,7 +90,8 @@ function createAnalysisMethods(
     },
     async analyze(plan, signal) {
       const { input, sessions } = started ?? start(plan);
-      // Release the plan's JSON, which is large for a fleet, so that it does not stay in memory during the apply.
+      // Drop the reference to the plan's JSON so that it can be garbage collected before the apply. It can be very
+      // large when there are many hosts.
       started = undefined;
       const deployment = input.buildDeployment(plan);
       const all = await Promise.all(sessions.map((session) => session.finish(deployment, signal)));

@@ -21,17 +21,19 @@ export interface SelectedAnalyzer {
    * not trusted, because the configuration may come from an untrusted checkout.
    */
   readonly isTrusted: boolean;
-  /** Whether the configuration is prevented from weakening the analyzer's rules. */
+  /** Whether the analyzer is mandatory. If so, the configuration cannot waive its findings or lower their severity. */
   readonly isEnforced: boolean;
 }
 
-/** The analyzers that the caller selects, in addition to those that have a block in the configuration. */
+/**
+ * The analyzers to run in addition to the ones declared in `analyzer` blocks, for example from the `-analyzer` option.
+ */
 export interface AnalyzerSelection {
   /** The names of analyzers, or the paths of analyzer files. */
   readonly names: readonly string[];
-  /** Whether the configuration may weaken the analyzers in `names`. */
+  /** Whether the configuration may waive findings or lower severities for the analyzers in `names`. */
   readonly allowsOverrides?: boolean;
-  /** The names of the built-in analyzers that run by default. The configuration may weaken their rules. */
+  /** The built-in analyzers that run by default. The configuration may waive their findings or lower their severity. */
   readonly defaults?: readonly string[];
 }
 
@@ -52,8 +54,8 @@ export function chooseAnalyzers(
   }));
   const select = (text: string, isEnforced: boolean): void => {
     const isFile = /[./]/.test(text);
-    // If `-analyzer=NAME` is enforced, ignore an `analyzer` block that has the same name and a `source`. Otherwise, the
-    // configuration could substitute its own file for the real analyzer.
+    // When `-analyzer=NAME` makes an analyzer mandatory, do not match it to an `analyzer` block that sets `source`.
+    // Otherwise, an untrusted configuration could replace the real analyzer with its own file.
     const index = chosen.findIndex(({ name, source }) =>
       isFile
         ? source !== undefined && resolve(source) === resolve(text)
@@ -76,9 +78,9 @@ export function chooseAnalyzers(
 }
 
 /**
- * Loads a selected analyzer.
+ * Loads an analyzer, which may be built in, a CEL policy file, a script or an executable.
  *
- * @param signal stops any process that was started for the analyzer when it is aborted
+ * @param signal an abort signal that stops the analyzer's process
  * @throws AnalyzerError if the analyzer is invalid, missing or not allowed to run
  */
 export async function loadAnalyzer(

@@ -1,5 +1,6 @@
 /**
- * @module `conn3x/analyzer`: the input and output types for writing an analyzer. This module contains no runtime code.
+ * @module The public types for writing a custom analyzer (policy check), published as `conn3x/analyzer`. This module
+ * contains only types.
  */
 
 import type { JsonObject, ResourceChange, Snapshot } from "../engine/json/index.ts";
@@ -52,11 +53,14 @@ export type Violations = Iterable<Violation> | AsyncIterable<Violation> | undefi
 
 /** A problem that a rule found in the plan. */
 export interface Violation {
-  /** A description of the problem in complete sentences. Identical messages for one step are merged across hosts. */
+  /**
+   * A description of the problem, in complete sentences. If a step produces the same message on several hosts, it is
+   * reported once.
+   */
   readonly message: string;
   /**
-   * The address of the offending instance. In `analyzeResource`, it defaults to the instance being checked. In
-   * `analyze`, it has no default.
+   * The address of the resource instance that violates the rule. In `analyzeResource`, it defaults to the instance
+   * being checked. In `analyze`, omit it if the violation applies to the whole plan.
    */
   readonly address?: string;
   /**

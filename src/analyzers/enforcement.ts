@@ -12,7 +12,9 @@ import type { AnalyzerSettings } from "./settings.ts";
 
 const strictness = { off: 0, warning: 1, error: 2 } as const;
 
-/** Returns a copy of the settings without exceptions and without severity overrides that would weaken a rule. */
+/**
+ * Removes the analyzer settings that would relax a rule, such as waived findings (`exceptions`) and lowered severities.
+ */
 export function removeWeakeningSettings(
   settings: AnalyzerSettings,
   rules: readonly RuleDescription[],

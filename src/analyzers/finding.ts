@@ -10,20 +10,20 @@ export interface ActiveRule extends RuleDescription {
   readonly severity: Severity;
 }
 
-/** A rule violation in the form in which it is reported to the user. */
+/** A rule violation with the details that are needed to report it, such as its severity and source location. */
 export interface Finding {
   readonly rule: ActiveRule;
   readonly severity: Severity;
   readonly undecided: boolean;
   /** The rule's message, with secrets masked. */
   readonly message: string;
-  /** The affected instances. The list is empty if the finding applies to the whole deployment. */
+  /** The affected resource instances. The list is empty if the finding applies to the plan as a whole. */
   readonly instances: readonly { readonly address: string; readonly host: string | null }[];
   readonly path: readonly (string | number)[];
   readonly range: SourceRange | undefined;
-  /** The source ranges of the chain of `module` calls that contains the finding, innermost first. */
+  /** The source locations of the `module` blocks that enclose the finding, innermost first. */
   readonly calls: readonly SourceRange[];
-  /** Whether the source lines of the finding contain no secrets and can therefore be displayed. */
+  /** Whether the finding's source lines are free of secrets and therefore safe to display. */
   readonly isQuotable?: boolean;
   /** The justification from `allow_findings` or `exceptions` if the finding is waived, and otherwise undefined. */
   readonly allowed: string | undefined;

@@ -15,8 +15,8 @@ export interface LoadedAnalyzer {
 
 export interface LoadedRule extends RuleDescription {
   /**
-   * Whether the rule needs the full `show -json` document. If no rule needs it, analyzers receive only
-   * `resource_changes` and `conn3x`, which is about a third of the size.
+   * Whether the rule needs the full `show -json` document. If none of its rules do, an analyzer receives only the
+   * `resource_changes` and `conn3x` fields, which are about a third of the size.
    */
   readonly readsDocument?: boolean;
 }
@@ -26,12 +26,15 @@ export interface AnalysisRequest {
   readonly rules: readonly string[];
   /** The instances to pass to `analyzeResource`. */
   readonly resources: readonly ResourceChange[];
-  /** The plan to pass to `analyze`. It is set only in the last request. */
+  /**
+   * The complete plan, which is passed to each rule's `analyze` function. Only the final request to an analyzer
+   * includes it.
+   */
   readonly snapshot?: Snapshot | undefined;
   readonly settings: JsonObject;
   /**
-   * The timeout in seconds. An analyzer that runs synchronously in this process must enforce it, because the caller
-   * cannot interrupt the analyzer.
+   * The timeout in seconds. Synchronous in-process analyzers must enforce the timeout themselves, because the caller
+   * cannot interrupt them.
    */
   readonly timeout: number;
 }
@@ -48,9 +51,12 @@ export class AnalyzerError extends Error {
 /** A single invocation of an analyzer rule's `analyze` or `analyzeResource` function. */
 interface RuleInvocation<Result> {
   run(): Result | undefined;
-  /** Adds the rule ID to a violation. A missing address defaults to that of the resource being checked. */
+  /**
+   * Adds the rule ID to a violation. If the violation does not specify an address, the address of the checked resource
+   * is used.
+   */
   complete(violation: Violation): RuleViolation;
-  /** Creates an error that identifies the rule and the instance. */
+  /** Creates the error for a rule that threw an exception. The message names the rule and the resource instance. */
   failure(reason: string): AnalyzerError;
 }
 

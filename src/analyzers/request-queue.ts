@@ -9,9 +9,10 @@ export interface AnalysisRequestQueue {
   /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */
   add(instances: readonly ResourceChange[]): void;
   /**
-   * Analyzes the complete plan. Resources that were queued earlier and have not changed since are not analyzed again.
+   * Analyzes the complete plan. Resources that were already analyzed during planning are skipped unless they have
+   * changed.
    *
-   * @returns the violations in snapshot order, regardless of the order in which hosts were planned
+   * @returns the violations in the same order as the plan's resources, regardless of which host finished planning first
    * @throws AnalyzerError if any request failed
    */
   finish(snapshot: Snapshot): Promise<readonly RuleViolation[]>;

@@ -20,8 +20,8 @@ const secretKey = new RegExp(`(?:${secretWord}|^authorization)$`, "i");
 const value = String.raw`("[^"\n]{1,500}"|'[^'\n]{1,500}'|[^\s"',;&]{1,500})`;
 
 /**
- * The patterns that detect secrets. The secret is the first capture group, or the entire match if a pattern has no
- * group.
+ * The regular expressions that detect secrets. If a pattern has a capture group, that group is the secret. Otherwise,
+ * the entire match is.
  */
 const patterns: readonly (readonly [description: string, pattern: RegExp])[] = [
   [
@@ -68,7 +68,8 @@ const patterns: readonly (readonly [description: string, pattern: RegExp])[] = [
 const isHarmlessValue = (text: string): boolean =>
   text.length < 4 ||
   /^(?:true|false|none|null|always|never|required|optional|enabled|disabled|\d{1,5}|[x*.]+)$/i.test(text) ||
-  // These are the sources that follow `passwd:` in nsswitch.conf(5).
+  // Ignore name service sources, so that a line such as `passwd: files` in nsswitch.conf(5) is not mistaken for a
+  // password.
   /^(?:files|compat|cache|ldap|systemd|winbind)$/i.test(text) ||
   /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|…|\$[{(]/.test(text);
 

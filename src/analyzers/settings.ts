@@ -12,13 +12,13 @@ export interface AnalyzerSettings {
   /** The severity overrides, keyed by rule ID. */
   readonly severity: Readonly<Record<string, RuleDescription["severity"]>>;
   /**
-   * The waived findings, as a map from rule ID to address to justification. The address can name a module, resource or
-   * instance. This is the equivalent of `allow_findings` for resources that are not declared as steps.
+   * The waived findings, as a map of rule ID to address to justification. The address can name a module, resource or
+   * instance. Plain `resource` blocks need this setting, because only steps support `allow_findings`.
    */
   readonly exceptions: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The highest severity to report when a rule cannot be evaluated because a value is unknown until apply. */
   readonly undecided: NonNullable<RuleDescription["severity"]>;
-  /** The timeout for each request, in seconds. */
+  /** The timeout for each request to the analyzer, in seconds. */
   readonly timeout: number;
   /** The analyzer-specific settings, which are passed to the rules. */
   readonly ruleSettings: JsonObject;

@@ -19,7 +19,7 @@ export function waitWithTimeout<T>(work: Promise<T>, seconds: number): Promise<T
 }
 
 /**
- * Waits for a promise until the signal is aborted.
+ * Waits for a promise, but gives up if the signal is aborted.
  *
  * @throws AnalyzerError if the signal is aborted first
  */

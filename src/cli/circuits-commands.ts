@@ -1,4 +1,7 @@
-/** @module Declares the `conn3x circuits` subcommands, which list, show and copy the ready-made circuits. */
+/**
+ * @module Declares the `conn3x circuits` subcommands, which list, show and copy the reusable modules ("ready-made
+ * circuits") that ship with Conn3x.
+ */
 import { type CommandDefinition, command } from "./command.ts";
 
 const nameArgument = {

@@ -39,7 +39,7 @@ export interface CommandDispatcher {
 
 /** The declaration of a positional argument. */
 export interface ArgumentSpec {
-  /** The placeholder for the argument in the help, such as `ADDRESS`. */
+  /** The placeholder for the argument in the help text, such as `ADDRESS`. */
   readonly name: string;
   readonly description: string;
   readonly required?: boolean;
@@ -51,7 +51,9 @@ export interface ArgumentSpec {
   readonly read?: (text: string) => string;
 }
 
-/** The declaration of a command, from which the parser, the help and the reference pages are generated. */
+/**
+ * The declaration of a CLI command. The argument parser, help text and reference documentation are generated from it.
+ */
 export interface CommandDefinition {
   /** The command name. The name of a subcommand includes its group, as in `state list`. */
   readonly name: string;
@@ -63,11 +65,14 @@ export interface CommandDefinition {
   readonly options: readonly OptionSpec[];
   /** Whether the command runs without a configuration and therefore needs no plug-ins. Defaults to false. */
   readonly isWithoutConfiguration?: boolean;
-  /** Imports the implementation of the command. It is called only for the selected command. */
+  /** Lazily imports the command's implementation, so that only the command being run is loaded. */
   readonly load: () => Promise<(context: CommandContext<OptionSpec>) => Promise<ExitCode>>;
 }
 
-/** Reduces an option declaration to its kind and name. The result is `never` if the name is not a literal type. */
+/**
+ * Simplifies an option's type to its category (flag, single value or list) and its name. Resolves to `never` if the
+ * name is not a string literal type.
+ */
 type OptionKindAndName<Spec extends OptionSpec> = string extends Spec["name"]
   ? never
   : Spec extends BooleanOptionSpec<infer Name>

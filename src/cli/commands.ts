@@ -1,4 +1,6 @@
-/** @module Lists all commands in the order in which the help shows them. Their implementations are loaded on demand. */
+/**
+ * @module Lists all CLI commands in the order they appear in the help text. Their implementations are loaded on demand.
+ */
 import { circuitsCommands } from "./circuits-commands.ts";
 import { type CommandDefinition, type CommandGroup, type CommandRegistry, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";

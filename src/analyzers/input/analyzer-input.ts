@@ -44,7 +44,10 @@ export interface AnalyzedConfiguration {
 
 /** A complete plan, prepared for analysis. */
 export interface AnalyzablePlan {
-  /** A partial snapshot that is cheap to build because it contains only `resource_changes` and `conn3x`. */
+  /**
+   * A reduced version of the plan JSON that is cheap to build. It contains only the `resource_changes` and `conn3x`
+   * fields.
+   */
   readonly snapshot: Snapshot;
   /** Returns the full plan in `show -json` format. */
   document(): Snapshot;
@@ -55,7 +58,10 @@ export interface AnalyzablePlan {
   hide(text: string): string;
 }
 
-/** Converts a plan to analyzer input, incrementally during planning and then as a whole. */
+/**
+ * Converts a plan to the JSON that analyzers receive. Resource changes can be converted while planning is still in
+ * progress.
+ */
 export class AnalyzerInput {
   readonly mode: Snapshot["conn3x"]["mode"];
   /**
@@ -85,8 +91,8 @@ export class AnalyzerInput {
     };
     this.#configuration = configuration;
     this.#context = { urnOf, declarations: collectDeclarations(configuration) };
-    // Register the secrets in the circuits' SSH settings for masking. They are not stored in any resource, but the same
-    // values may appear in the plan's variables.
+    // Record the secrets in the SSH connection settings so that they are masked. Resources do not store them, but they
+    // could still appear in the plan's variables.
     const { circuitLogins } = configuration;
     if (circuitLogins !== undefined) this.#redactor.redactByName("", evaluate(circuitLogins).value);
     for (const [name, written] of getProviderLogin(configuration))
@@ -154,7 +160,7 @@ export class AnalyzerInput {
 const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
   isDeepStrictEqual(a, b) && (a.after === b.after || exactJson(a.after) === exactJson(b.after));
 
-/** Checks whether the source lines of a range can be displayed because they contain no known or suspected secrets. */
+/** Checks whether the source lines in a range are free of known or suspected secrets and therefore safe to display. */
 export function isQuotable({ file, start, end }: SourceRange, { hide }: AnalyzablePlan): boolean {
   const to = file.text.indexOf("\n", end);
   const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);

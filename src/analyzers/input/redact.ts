@@ -11,10 +11,10 @@ import { isWithinPath } from "../../values/path.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { isNull, isUnknown, stringValue, type Value } from "../../values/value.ts";
 
-/** The string that replaces a sensitive value in a snapshot. */
+/** The placeholder for sensitive values in the plan JSON that analyzers receive. */
 export const sensitiveValue = "(sensitive value)";
 
-/** Returns a string from a snapshot, or undefined if the value is sensitive, unknown or not a string. */
+/** Returns a value from the plan JSON as a string, or undefined if it is sensitive, unknown or not a string. */
 export const asPlainString = (json: unknown): string | undefined =>
   typeof json === "string" && json !== sensitiveValue ? json : undefined;
 
@@ -24,7 +24,10 @@ const placeholder = withMark(stringValue(sensitiveValue), "sensitive");
 export class SecretRedactor {
   readonly secrets = new Set<string>();
 
-  /** Redacts an entire value. Null and unknown values are kept, because they reveal no secret. */
+  /**
+   * Replaces an entire value with the "(sensitive value)" placeholder. Null and unknown values are returned unchanged,
+   * because there is nothing to hide.
+   */
   redactAll(value: Value): Value {
     for (const text of collectStrings(value)) this.secrets.add(text);
     return isNull(value) || isUnknown(value) ? value : placeholder;
@@ -36,8 +39,8 @@ export class SecretRedactor {
   }
 
   /**
-   * Redacts marked values, values with secret-like names, and strings that equal a known secret. This protects data
-   * that may not be declared sensitive, such as a variable that lists hosts with their passwords.
+   * Redacts values that are sensitive, have a name such as `password`, or equal a known secret. This protects data that
+   * was not declared sensitive, such as a variable that lists hosts with their passwords.
    */
   redactByName(name: string, value: Value): Value {
     const { marks, data } = value;

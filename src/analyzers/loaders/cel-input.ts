@@ -1,6 +1,6 @@
 /**
- * @module Converts plan snapshots to CEL values. The CEL library does not support unknown values, so this module
- * detects when an expression reads one.
+ * @module Converts plan JSON to Common Expression Language (CEL) values. The CEL library does not support unknown
+ * values, so this module detects when a policy expression reads one.
  */
 
 import { asArray, asObject, isJsonObject } from "../../values/json/json-tree.ts";
@@ -15,8 +15,8 @@ import type { CelInput } from "./cel-library.ts";
 type UnknownValueListener = (name: string) => void;
 
 /**
- * Converts JSON to a CEL value. Whole numbers become `int`, as in Kubernetes, because `port + 1` has no overload for
- * `double`.
+ * Converts JSON to a CEL value. As in Kubernetes, whole numbers become `int`, because an expression such as `port + 1`
+ * would fail if `port` were a `double`.
  */
 export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: UnknownValueListener): CelInput {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;

@@ -1,9 +1,9 @@
 /**
- * @module Loads CEL policies, which are YAML files of rules that use the field names of Kubernetes validating admission
- * policies.
+ * @module Loads policies written in the Common Expression Language (CEL). A policy is a YAML file of rules, with the
+ * same field names as a Kubernetes validating admission policy.
  *
- * A CEL expression can access only its input, so policies need no permission and run in this process. Evaluation always
- * terminates, but it needs a timeout because nested comprehensions over a fleet can take hours.
+ * CEL expressions can access only their input, so they are safe to run in this process without the user's opt-in. They
+ * still need a timeout, because nested loops over many hosts can take hours.
  */
 
 import { providerSchema } from "../../core/index.ts";

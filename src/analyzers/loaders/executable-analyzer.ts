@@ -1,6 +1,6 @@
 /**
- * @module Loads executable analyzers named `conn3x-analyzer-NAME`. They are discovered, pinned and started like other
- * plug-ins.
+ * @module Loads analyzers that are standalone executables named `conn3x-analyzer-NAME`. Like other plug-in executables,
+ * they are verified against the lock file before they are started.
  */
 
 import { createMethod } from "../../platform/grpc/protobuf.ts";
@@ -36,9 +36,9 @@ const severities = ["error", "warning", "off"] as const;
 const maxConcurrentCalls = 8;
 
 /**
- * Starts an executable analyzer and fetches its rules.
+ * Starts an analyzer executable and fetches its list of rules.
  *
- * @param signal stops the process when it is aborted
+ * @param signal an abort signal that stops the process
  * @throws AnalyzerError if the executable cannot be started or returns invalid rules
  */
 export async function loadProgramAnalyzer(

@@ -12,7 +12,8 @@ import { optional, validateRules } from "./validation.ts";
 export type ScriptAnalyzerResponse<T> = { readonly result: T } | { readonly failure: string };
 
 const send = process.send!.bind(process);
-// Hide the IPC channel, because some libraries assume that it leads to a process manager and send messages on it.
+// Hide `process.send` from the analyzer script. Some libraries assume that the parent is a process manager and would
+// send it unexpected messages.
 delete process.send;
 process.on("disconnect", () => process.exit());
 process.on("uncaughtException", (error) => {

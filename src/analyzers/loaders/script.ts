@@ -16,13 +16,13 @@ import {
 } from "../loaded-analyzer.ts";
 import type { ScriptAnalyzerResponse } from "./script-host.ts";
 
-/** The maximum number of trailing output characters to show when an analyzer fails. */
+/** The maximum number of characters to show from the end of a failed analyzer's output. */
 const maxOutputLength = 2000;
 
 /**
- * Starts a script analyzer in a child process and fetches its rules.
+ * Starts a TypeScript or JavaScript analyzer in a child process and fetches its list of rules.
  *
- * @param signal kills the process and its descendants when it is aborted
+ * @param signal an abort signal that kills the process and its descendants
  * @throws AnalyzerError if the script fails to load
  */
 export async function loadScriptAnalyzer(file: string, signal: AbortSignal): Promise<LoadedAnalyzer> {

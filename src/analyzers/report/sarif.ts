@@ -92,8 +92,8 @@ function physicalLocation({ file, start, end }: SourceRange, root: string) {
 }
 
 /**
- * Returns a function that computes SARIF fingerprints, which stay stable when lines move or hosts change. Multiple
- * findings of one rule for the same setting are numbered.
+ * Returns a function that computes a SARIF fingerprint for each finding. Fingerprints do not depend on line numbers or
+ * host names. If a rule reports the same setting more than once, a counter keeps the fingerprints unique.
  */
 function createFingerprinter(): (finding: Finding) => string {
   const seen = new Map<string, number>();

@@ -66,7 +66,8 @@ const installsService = ({ change: { after } }: ResourceChange, service: string)
   );
 
 /**
- * Returns the base name that a service shares with its package, such as `mysql` for both `mysqld` and `mysql-server`.
+ * Reduces a service or package name to the product name so that the two can be compared. For example, `mysqld` and
+ * `mysql-server` both become `mysql`.
  */
 const getProductName = (name: string): string => name.replace(/(?:db?)?(?:-?[\d.]+)?(?:-server|-org)?$/, "");
 

@@ -43,7 +43,10 @@ export const firewallShutsSsh: BuiltInRule = {
 const isKnown = (step: ResourceChange): boolean =>
   ruleSettings.every((name) => !isSet(step, name) || getStringSetting(step, name) !== undefined);
 
-/** Returns the SSH ports of a host. The result has at least one element, and an unknown port is NaN. */
+/**
+ * Returns the ports that sshd listens on, falling back to the port in the SSH connection settings. A port that is
+ * unknown at plan time is returned as NaN.
+ */
 function getSshPorts(resources: readonly ResourceChange[], defaults: JsonObject): readonly number[] {
   const configured = resources
     .filter((resource) => isPresentResource(resource, "sshd"))
@@ -69,5 +72,8 @@ function findBlockingRule(rules: readonly FirewallRule[], port: number): Firewal
   return deciding.some((rule) => rule?.action === "allow") ? undefined : deciding[0];
 }
 
-/** A sample client address from a reserved range, which in practice only `0.0.0.0/0` matches. */
+/**
+ * An IP address that stands for an arbitrary SSH client. It is in a reserved range, so in practice it matches only
+ * firewall rules that apply to every source.
+ */
 const arbitraryClientAddress = "192.88.99.1";

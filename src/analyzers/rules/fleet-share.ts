@@ -1,4 +1,4 @@
-/** @module The `fleet-share` rule reports plans that change too large a percentage of the hosts. */
+/** @module The `fleet-share` rule reports plans that change more than a configured percentage of all hosts. */
 import { optional } from "../loaders/validation.ts";
 import { getHostName, getKindName } from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";

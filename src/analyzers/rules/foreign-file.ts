@@ -1,4 +1,7 @@
-/** @module The `foreign-file` rule reports steps that write a file which another tool manages. */
+/**
+ * @module The `foreign-file` rule reports steps that write to a file managed by another tool, such as cloud-init or
+ * Puppet.
+ */
 
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";

@@ -5,8 +5,8 @@ import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
 import { asPlainString } from "../input/redact.ts";
 
 /**
- * Returns the kind of an instance, such as `file` for `conn3x_file`. Returns an empty string for resources of other
- * providers.
+ * Returns the resource type without its `conn3x_` prefix, such as `file` for `conn3x_file`. Returns an empty string for
+ * resources from other providers.
  */
 export const getKindName = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
 
@@ -42,13 +42,16 @@ export const getUncommentedText = (resource: ResourceChange, name: string): stri
 export const getLogin = ({ change }: ResourceChange): JsonObject =>
   asObject((change.after ?? change.before)?.ssh);
 
-/** Returns the host name of an instance. For a resource outside a circuit, it returns the SSH address instead. */
+/**
+ * Returns the inventory name of the host that a resource belongs to. For a standalone resource, which does not have a
+ * host name, it returns the SSH address.
+ */
 export const getHostName = (resource: ResourceChange): string | undefined =>
   resource.conn3x.host ?? asPlainString(getLogin(resource).address);
 
 /**
- * Groups the resources that should exist by target machine (SSH address and port). A machine's group includes resources
- * from every circuit, even those that are not selected for this run.
+ * Groups resources by target machine (SSH address and port). Disabled and absent resources are omitted. Resources that
+ * options such as `-target` exclude from this run are still included.
  */
 export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
   const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isPresentResource(resource));

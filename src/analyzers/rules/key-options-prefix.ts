@@ -9,8 +9,9 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
 const quotedValue = /"(?:\\"|[^"\n])*"/g;
 
 /**
- * Matches an `authorized_keys` line such as `restrict …`, where `…` stands for an interpolated key. A line does not
- * match if its first field is a key type, a comment or a bare interpolation, which could be a key with a comment after it.
+ * Matches an `authorized_keys` line in which options precede an interpolated key, such as `restrict …` (the `…` stands
+ * for the interpolation). Lines that start with a key type, a comment or the interpolation itself do not have options
+ * and do not match.
  */
 const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
 

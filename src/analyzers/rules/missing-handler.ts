@@ -12,7 +12,10 @@ import {
 } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-/** The configuration paths of services whose files are not named after the service. */
+/**
+ * Maps services to their configuration paths when the path cannot be derived from the service name, such as
+ * `/etc/mysql` for `mariadb`.
+ */
 const irregularConfigPaths: readonly (readonly [service: RegExp, path: RegExp])[] = [
   [/^sshd?$/, /^\/etc\/ssh\/sshd_config/],
   [/^(?:mariadb|mysqld?)$/, /^\/etc\/(?:mysql\/|my\.cnf)/],

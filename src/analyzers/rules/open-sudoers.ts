@@ -4,8 +4,8 @@ import { fileKinds, getStringSetting, getUncommentedText, isPresentResource } fr
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /**
- * Matches sudo commands that grant unrestricted access: `ALL`, or a shell without arguments, for which sudoers(5)
- * allows any arguments.
+ * Matches sudo commands that grant unrestricted access, such as `ALL` or `/bin/sh`. In sudoers(5), a command that is
+ * listed without arguments may be run with any arguments.
  */
 const unrestrictedCommandPattern = /^(?:ALL|\/(?:usr\/)?bin\/(?:(?:ba|da|z)?sh|su|env)(?: \*)?)$/;
 const worldWritablePathPattern = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
@@ -61,8 +61,8 @@ function* checkSudoCommand(command: string, isForAll: boolean, isWithoutPassword
 }
 
 /**
- * Yields the problems in a sudoers line of the form `USERS HOSTS = (RUNAS) TAG: COMMAND, …`. A tag also applies to the
- * commands that follow it.
+ * Checks a sudoers line of the form `USERS HOSTS = (RUNAS) TAG: COMMAND, …` and yields a message for each problem. A
+ * tag such as `NOPASSWD` carries over to later commands on the line.
  */
 function* checkSudoersLine(line: string): Iterable<string> {
   if (/^Defaults\s.*!authenticate\b/.test(line))

@@ -20,7 +20,8 @@ const shell = "(?:ba|da|z|k|a)?sh";
 /** Matches the text that may precede an interpreter's name, such as `sudo -E`, `env A="b c"` or a directory. */
 const prefix = String.raw`(?:(?:sudo|doas|env|busybox|-u \w+|-\w+|\w+=(?:"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^\s|]*)) +){0,8}(?:/[\w/]*/)?`;
 /**
- * Matches interpreter arguments that do not name a script, in which case the interpreter executes its standard input.
+ * Matches command-line arguments that make an interpreter read its script from standard input, as in `sh -s` or
+ * `python -`.
  */
 const stdinArguments = String.raw`(?: +-[eEluvx]+| +-[eEuvx]*o \w+){0,8}(?: +-\w{0,4}s\b| +(?:--?|/dev/stdin)(?=\s|$)| *(?:$|[;&|)"'#>]|\d>))`;
 const patterns = [
@@ -33,8 +34,8 @@ const patterns = [
 ];
 
 /**
- * Checks whether an instance's `content` is a script or a systemd unit. Other files are skipped because they may only
- * mention a command.
+ * Checks whether a resource's `content` is a script or a systemd unit. Other files are not scanned, because a command
+ * that appears in them may never be executed.
  */
 const hasScriptContent = (resource: ResourceChange): boolean =>
   isPresentResource(resource, "systemd_unit") || getKnownText(resource, "content").startsWith("#!");

@@ -4,7 +4,10 @@ import { findSecrets } from "../secret-patterns.ts";
 import { getKindName, getUncommentedText, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-/** Matches credential settings. Plans mask them, but a literal value is still exposed in the repository. */
+/**
+ * Matches the names of settings that hold credentials. Their values are masked in plans, but a hard-coded value is
+ * still exposed in the repository.
+ */
 const credential = /^(?:ssh\.)?(?:\w*password|passphrase|private_key|authorization)$/;
 
 /**

@@ -1,4 +1,7 @@
-/** @module Defines the type of built-in rules, from which their reference documentation is generated. */
+/**
+ * @module Defines the interface for built-in analyzer rules. The rule reference in the documentation is generated from
+ * its fields.
+ */
 import type { Rule } from "../analyzer.ts";
 import type { FieldValidators } from "../loaders/validation.ts";
 

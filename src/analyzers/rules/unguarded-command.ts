@@ -1,4 +1,7 @@
-/** @module The `unguarded-command` rule reports command steps that have no run condition. */
+/**
+ * @module The `unguarded-command` rule reports command steps that lack a guard such as `creates`, `unless` or
+ * `only_if`.
+ */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";

@@ -1,4 +1,7 @@
-/** @module The `unpinned-package` rule reports packages in `pinned_packages` that are installed without a version. */
+/**
+ * @module The `unpinned-package` rule reports steps that install a package without specifying its version. It checks
+ * only the packages listed in the `pinned_packages` setting.
+ */
 
 import { asArray } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";

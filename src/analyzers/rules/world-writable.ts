@@ -25,8 +25,8 @@ export const worldWritable: BuiltInRule = {
     if (!isPresentResource(resource)) return;
     for (const name of modeSettings.filter((one) => isSet(resource, one))) {
       const mode = getStringSetting(resource, name);
-      // Report an unknown mode only if the step's HCL source is available. Without the source, the mode could be
-      // unknown merely because it is unset and will be read from the host.
+      // Report an unknown file mode only if the HCL source is available to confirm that the user set it. Otherwise, it
+      // may just be a computed value that will be read from the host.
       if (mode === undefined && resource.conn3x.written !== null)
         yield {
           path: [name],

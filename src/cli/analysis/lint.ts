@@ -20,7 +20,7 @@ export async function lint(
   selection: AnalyzerSelection,
 ): Promise<PlanAnalysisResult> {
   if (hasErrors(source.diagnostics)) return failWithErrors(source.diagnostics);
-  // Building a static plan sends no requests, so this pool never opens a connection.
+  // The provider requires an SSH connection pool, but linting never connects to a host.
   const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
@@ -41,7 +41,8 @@ export async function lint(
 }
 
 /**
- * Returns a warning for each module or Conn3x resource that the analyzers skip because it requires an external engine.
+ * Returns a warning for each module or Conn3x resource that `conn3x lint` cannot check because only OpenTofu or
+ * Terraform can evaluate it.
  */
 function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   const warn = (subject: string, range: SourceRange): Diagnostic =>
@@ -51,7 +52,7 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
       'The embedded engine does not support this block, so lint cannot check it. Run "conn3x plan -engine=tofu" with the same -analyzer option.',
       { range },
     );
-  // The loop also visits the modules that are added to this set while it runs.
+  // Child modules are added to this set during the loop below, so nested modules are visited as well.
   const configurations = new Set([root]);
   const warnings: Diagnostic[] = [];
   for (const { unsupportedBlocks, modules } of configurations) {

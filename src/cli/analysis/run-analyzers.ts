@@ -1,4 +1,7 @@
-/** @module Runs the analyzers on a plan before it is saved or applied, regardless of the engine that created it. */
+/**
+ * @module Runs the analyzers (policy checks) on a plan before it is saved or applied. This works the same way for the
+ * embedded engine, OpenTofu and Terraform.
+ */
 
 import { type LoadedAnalyzerSet, openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";

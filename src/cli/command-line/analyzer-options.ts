@@ -1,4 +1,4 @@
-/** @module Declares the options of the commands that run analyzers. */
+/** @module Declares the command-line options for analyzers (policy checks), such as `-analyzer` and `-findings`. */
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";

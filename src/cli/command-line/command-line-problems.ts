@@ -123,7 +123,10 @@ const describeExcessArguments = (command: CommandDefinition | undefined): string
     ? `conn3x ${command?.name ?? ""} does not accept positional arguments.`
     : describeSyntax(command);
 
-/** Returns a sentence that shows the syntax of a command. The final period is omitted after an ellipsis. */
+/**
+ * Returns a sentence that shows a command's syntax. If the syntax ends in `...`, the sentence's final period is
+ * omitted.
+ */
 const describeSyntax = (command: CommandDefinition | undefined): string =>
   `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${formatUsage(command)}`}.`.replace(
     /\.{4}$/,

@@ -194,7 +194,10 @@ function parseOptionValue(spec: Exclude<OptionSpec, { readonly kind: "flag" }>, 
   return spec.read?.(text) ?? text;
 }
 
-/** Validates and converts the positional arguments. The last spec applies to all remaining arguments. */
+/**
+ * Validates and converts the positional arguments. If there are more values than declared arguments, the last
+ * declaration applies to the extra values.
+ */
 function readArguments(specs: readonly ArgumentSpec[], values: readonly string[]): readonly string[] {
   return values.map((text, i) => {
     const spec = specs[i] ?? specs.at(-1);
@@ -242,7 +245,8 @@ export function formatOptionTerm(spec: OptionSpec): string {
 }
 
 /**
- * Creates the function that formats options in the help. Commander's built-in `-help` has no spec and is shown by name.
+ * Creates a function that formats option names for the help text. Options that Commander adds itself, such as `-help`,
+ * are shown by name only.
  */
 function createTermFormatter(specs: readonly OptionSpec[]): (option: Option) => string {
   const terms = new Map(specs.map((spec) => [spec.name, formatOptionTerm(spec)]));

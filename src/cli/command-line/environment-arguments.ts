@@ -30,10 +30,10 @@ const harmlessOptions: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command` for options that cannot safely be ignored. For example, ignoring
- * `-target` or `-var-file` would apply changes that the user did not request.
- * @returns an error that names the first such option without its value. The result is undefined if no such option is
- *   set, the command does not use an engine, or the engine reads these variables itself.
+ * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command` for options that the embedded engine cannot safely ignore. For
+ * example, ignoring `-target` would apply changes that the user did not request.
+ * @returns an error for the first such option, or undefined if it is safe to continue. The check is skipped for
+ *   OpenTofu and Terraform, which read these variables themselves.
  */
 export function checkEnvironmentArguments(
   command: Pick<CommandDefinition, "name">,

@@ -3,11 +3,10 @@
 interface BaseOptionSpec<Name extends string> {
   /** The option name without dashes, such as `auto-approve`. */
   readonly name: Name;
-  /** A one-line description for the help. */
+  /** A one-line description for the help text. */
   readonly description: string;
   /**
-   * Whether to omit the option from the help. This is used for options that are accepted only for compatibility with
-   * OpenTofu.
+   * Whether to hide the option in the help text. Options that exist only for compatibility with OpenTofu are hidden.
    */
   readonly hidden?: boolean;
 }
@@ -21,7 +20,7 @@ export interface BooleanOptionSpec<Name extends string = string> extends BaseOpt
 }
 
 interface StringOptionSpec<Name extends string> extends BaseOptionSpec<Name> {
-  /** The placeholder for the value in the help, such as `PATH`. */
+  /** The placeholder for the option's value in the help text, such as `PATH`. */
   readonly value: string;
   /** Returns an error message if the value is invalid, and otherwise undefined. */
   readonly check?: (text: string) => string | undefined;
@@ -44,7 +43,7 @@ export interface RepeatableOptionSpec<Name extends string = string> extends Stri
 
 export type OptionSpec = BooleanOptionSpec | SingleValueOptionSpec | RepeatableOptionSpec;
 
-/** Returns the options that are listed in the help. */
+/** Returns the options to show in the help text. */
 export const filterVisibleOptions = (specs: readonly OptionSpec[]): readonly OptionSpec[] =>
   specs.filter(({ hidden = false }) => !hidden);
 

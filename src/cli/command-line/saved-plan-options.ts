@@ -19,8 +19,8 @@ const planningLists = [
 const planningFlags = ["destroy", "refresh-only", "with-earlier"] as const;
 
 /**
- * Checks for options that only affect planning. Variables are checked separately, by {@link checkSavedPlanVariables} or
- * by the external engine.
+ * Rejects planning options, such as `-target`, when a saved plan is applied. Variables are checked separately, by
+ * {@link checkSavedPlanVariables} or by OpenTofu or Terraform.
  * @returns an error that lists the conflicting options, or undefined if none were passed
  */
 export function checkSavedPlanOptions(
@@ -36,10 +36,10 @@ export function checkSavedPlanOptions(
 }
 
 /**
- * Checks that `-var` and `-var-file` do not override the variable values in a saved plan.
- * Ephemeral variables are not saved, so they must be passed again. Repeating a saved value is also allowed, so that the
- * same variables file works for both plan and apply.
- * @returns an error that lists the conflicting options, or undefined if no value conflicts
+ * Checks that `-var` and `-var-file` do not override the variable values in a saved plan. Ephemeral variables are
+ * exempt because they are not saved. Repeating a saved value is also allowed, so that the same variables file works for
+ * both plan and apply.
+ * @returns an error that lists the conflicting options, or undefined if there are no conflicts
  */
 export function checkSavedPlanVariables(
   { lists: given }: RepeatableOptionValues,

@@ -63,7 +63,7 @@ export const state: SingleValueOptionSpec<"state"> = {
   description: "Path of the state file (default: the configured backend, or terraform.tfstate)",
 };
 
-/** The locking options of the commands that write the state. */
+/** The state locking options, shared by all commands that write the state. */
 export const lockOptions = [
   {
     kind: "flag",
@@ -106,7 +106,7 @@ export const engine = (purpose: string): SingleValueOptionSpec<"engine"> => ({
   description: `${purpose} (default: CONN3X_ENGINE, or the embedded engine)`,
 });
 
-/** The `-engine` option of the commands that only read the state. */
+/** The `-engine` option for commands that read the state without modifying it. */
 export const stateEngine = engine("Engine to use for reading the state");
 
 /** The option that prompts for the become password. Every command that connects to hosts accepts it. */
@@ -115,7 +115,7 @@ export const askBecomePass = flag(
   "Prompt once on the terminal for the sudo, doas or su password (short form: -K)",
 );
 
-/** The logging options and `-no-exec`, which every command that connects to hosts accepts. */
+/** The `-no-exec`, `-v` and `-log` options, shared by all commands that connect to hosts. */
 export const hostLogOptions = [
   flag(
     "no-exec",
@@ -166,7 +166,7 @@ export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOp
   expand,
 ];
 
-/** The options that control how a plan is displayed, including in `conn3x show`. */
+/** The options that control how a plan is displayed. `conn3x show` also accepts them. */
 export const planDisplayOptions = [
   planFormat,
   flag(
@@ -297,7 +297,7 @@ export type StateOption = typeof state;
 export type InteractiveInputOption = typeof input;
 export type LockOption = (typeof lockOptions)[number];
 export type EngineOption = typeof stateEngine;
-/** The options of every command that logs in to hosts. */
+/** The options shared by all commands that connect to hosts. */
 export type LoginOption = typeof askBecomePass | HostLogOption;
 export type HostLogOption = (typeof hostLogOptions)[number];
 export type RunSessionOption = (typeof sessionOptions)[number];

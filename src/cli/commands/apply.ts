@@ -33,7 +33,7 @@ export async function runApply(
   }
 }
 
-/** Runs `conn3x destroy`. */
+/** Runs `conn3x destroy`, which removes the managed objects from the hosts after the user approves the plan. */
 export const runDestroy = (context: CommandContext<RunOption | typeof autoApprove>): Promise<ExitCode> =>
   planAndApply(context, "destroy", {
     command: "Destroy",

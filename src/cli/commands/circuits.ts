@@ -52,8 +52,8 @@ export async function runCircuitsCopy({ terminal, args }: CommandContext): Promi
 }
 
 /**
- * Copies the files of a circuit. File modes are not preserved, so that a copy from a read-only installation is
- * editable.
+ * Copies a bundled module (a "ready-made circuit") to a new directory. File modes are not preserved, so the copy is
+ * editable even if Conn3x is installed read-only.
  */
 async function copyCircuit(from: string, to: string) {
   if (existsSync(to))

@@ -1,4 +1,7 @@
-/** @module Implements `conn3x compile`, which converts circuits into files for OpenTofu and Terraform. */
+/**
+ * @module Implements `conn3x compile`, which translates `*.circuit.hcl` files into plain OpenTofu and Terraform
+ * configuration.
+ */
 
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -37,7 +40,8 @@ type CompileOption = BooleanOptionSpec<"check"> | SingleValueOptionSpec<"format"
 
 export async function runCompile({ terminal, options }: CommandContext<CompileOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(".", { kinds, mayBeEmpty: true });
-  // Manually edited output files are reported later, with a more specific message, when the outputs are written.
+  // Skip diagnostics about hand-edited generated files here. They are reported with a more specific message when the
+  // files are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
   const hostDiagnostics = validateCircuitHosts(configuration);
@@ -70,19 +74,19 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
 }
 
 /**
- * Validates the `hosts` of each circuit. The check is best effort, because only the default values of variables are
- * known at compile time.
+ * Validates the `hosts` argument of each `circuit` block. The check is best effort, because only the default values of
+ * variables are known at compile time.
  */
 function validateCircuitHosts(configuration: Configuration): readonly Diagnostic[] {
   if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
-  // Validation sends no requests, so this pool never opens a connection.
+  // The provider requires an SSH connection pool, but validation never connects to a host.
   const provider = createProvider({ sessions: createSessionPool() });
   return validateHosts({ configuration, provider, variables: [] });
 }
 
 /**
- * Grants write access to module directories such as `../modules/web` if the project is not in a Git repository (an
- * unpacked archive, for example). Inside a repository, the whole working tree is already writable.
+ * Allows Conn3x to write compiled files to module directories such as `../modules/web` when the project is not in a Git
+ * repository. Inside a repository, Conn3x may already write anywhere in the working tree.
  */
 function grantModulesWithoutRepository(outputs: readonly DirectoryGeneratedFiles[]): void {
   if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;

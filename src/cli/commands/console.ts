@@ -23,8 +23,8 @@ export async function runConsole(context: CommandContext<ConsoleOption>): Promis
 }
 
 /**
- * Evaluates lines from standard input until it ends or a line is `exit` or `quit`. Piped input also stops at the first
- * error.
+ * Evaluates each line of standard input until EOF, `exit` or `quit`. If the input is piped, evaluation also stops at
+ * the first error.
  */
 async function evaluateLines(
   { terminal }: CommandContext<ConsoleOption>,

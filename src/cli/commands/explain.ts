@@ -29,7 +29,7 @@ const rules = [...builtInAnalyzers].flatMap(([analyzer, rules]) =>
   rules.map((rule) => ({ id: `${analyzer}/${rule.id}`, rule })),
 );
 
-/** Returns the text for a diagnostic code or a rule ID, or undefined if neither exists. */
+/** Returns the explanation for a diagnostic code or analyzer rule ID, or undefined if the code is not recognized. */
 function explain(code: string, width: number): string | undefined {
   const explanation = topics
     .flatMap(({ explanations }) => explanations)

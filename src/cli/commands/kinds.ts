@@ -1,4 +1,7 @@
-/** @module Implements `conn3x kinds`, which prints the reference of the step and handler kinds. */
+/**
+ * @module Implements `conn3x kinds`, which prints reference documentation for the step and handler types, such as
+ * `file` and `service`.
+ */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
@@ -24,8 +27,8 @@ export async function runKinds({ terminal, args }: CommandContext): Promise<Exit
 }
 
 /**
- * Returns the names that `conn3x kinds NAME` accepts for a kind. A short name such as `service` matches both the step
- * and the handler, while a resource type such as `conn3x_service` matches only one of them.
+ * Returns the names under which `conn3x kinds NAME` finds a step or handler type. A short name such as `service`
+ * matches both the step and the handler, while a resource type such as `conn3x_service` matches only one of them.
  */
 const listKindNames = (kind: KindReference): readonly string[] => {
   const call = getKindDisplayName(kind);

@@ -102,7 +102,10 @@ const withoutWarnings = (terminal: Terminal): Terminal => ({
   report: (diagnostics) => terminal.report(diagnostics.filter(({ severity }) => severity === "error")),
 });
 
-/** Prints the given instances and any outputs in human-readable form. Returns 1 if an instance cannot be decoded. */
+/**
+ * Prints resource instances and outputs from the state in human-readable form. Returns exit code 1 if an instance
+ * cannot be decoded.
+ */
 export function showInstances(
   terminal: CommandContext["terminal"],
   instances: readonly StoredInstance[],

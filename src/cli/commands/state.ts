@@ -12,7 +12,10 @@ import { showInstances } from "./show.ts";
 
 type StateEditCommandOption = StateOption | LockOption | BooleanOptionSpec<"dry-run">;
 
-/** Prints the addresses of the instances that the arguments select, or of all instances. */
+/**
+ * Runs `conn3x state list`, which prints the addresses of the matching resource instances. Without arguments, it lists
+ * all instances.
+ */
 export async function runStateList(context: CommandContext<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
@@ -32,7 +35,9 @@ export async function runStateList(context: CommandContext<StateOption>): Promis
   return 0;
 }
 
-/** Prints the selected instances. As in OpenTofu, deposed objects appear only in `conn3x show`. */
+/**
+ * Runs `conn3x state show`, which prints the matching resource instances. As in OpenTofu, deposed objects are omitted.
+ */
 export async function runStateShow(context: CommandContext<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
@@ -84,7 +89,7 @@ export async function runStatePush(
   return reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
 }
 
-/** Removes instances from the state and leaves their objects on the hosts. */
+/** Runs `conn3x state rm`, which removes resource instances from the state without changing anything on the hosts. */
 export async function runStateRm(context: CommandContext<StateEditCommandOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const request = createEditRequest(context);

@@ -21,7 +21,7 @@ export async function runValidate({
 }: CommandContext<ValidateOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, options.lists);
-  // Warnings about SSH settings are dropped, because the output may have to be a single JSON document.
+  // Discard warnings about SSH settings, because they would corrupt the output of `-json`.
   const connect = createConnector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);

@@ -20,8 +20,8 @@ export interface CollectedVariables {
 }
 
 /**
- * Reads a variables file, which is parsed as JSON if its name ends in `.json`. Pipes should be allowed only for paths
- * that the user passed explicitly.
+ * Reads a variables file as HCL, or as JSON if its name ends in `.json`. Set `allowsPipe` only if the user passed the
+ * path explicitly, as in `-var-file=<(command)`.
  */
 export function readVariablesFile(path: string, allowsPipe = false): CollectedVariables {
   let file: SourceFile;
@@ -33,7 +33,7 @@ export function readVariablesFile(path: string, allowsPipe = false): CollectedVa
   return path.endsWith(".json") ? parseJsonVariables(file) : parseHclVariables(file);
 }
 
-/** Creates the result for a source of variables that could not be read. */
+/** Creates an empty result with an error, for example when a variables file cannot be read. */
 export const createFailedResult = (problem: Diagnostic): CollectedVariables => ({
   inputs: [],
   diagnostics: [problem],
