@@ -8,7 +8,9 @@ import { identifierPattern } from "../values/lexical-rules.ts";
 import type { SourceFile } from "./source.ts";
 
 interface UnclosedHclBlock {
-  /** The block header, such as `step "config"`, or undefined if the braces belong to an object. */
+  /**
+   * The block header, such as `step "config"`, or undefined if the brace opens an object literal or an interpolation.
+   */
   readonly header: string | undefined;
   readonly start: number;
 }
@@ -41,7 +43,7 @@ export const enclosingBlocks = (file: SourceFile, offset: number): string[] =>
     .filter(({ start, end }) => start <= offset && offset < end)
     .map(({ header }) => header);
 
-/** The blocks of each scanned file, so that a file with many diagnostics is scanned only once. */
+/** Caches the HCL blocks found in each file, so that a file with many diagnostics is scanned only once. */
 const blockCache = new WeakMap<SourceFile, readonly ScannedHclBlock[]>();
 
 function getBlocks(file: SourceFile): readonly ScannedHclBlock[] {
@@ -50,7 +52,7 @@ function getBlocks(file: SourceFile): readonly ScannedHclBlock[] {
   return found;
 }
 
-/** Returns all blocks, sorted by their start. An unclosed block extends beyond the end of the file. */
+/** Returns all HCL blocks in the text, sorted by start offset. A block without a closing brace ends at `Infinity`. */
 function findBlocks(text: string): readonly ScannedHclBlock[] {
   const found: ScannedHclBlock[] = [];
   const open: (UnclosedHclBlock | "quotes")[] = [];

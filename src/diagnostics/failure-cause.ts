@@ -1,26 +1,25 @@
 /**
- * @module Defines the machine-readable causes of failures on a host. A cause is passed separately from the message, so
- * messages can be reworded freely.
+ * @module Defines machine-readable codes for failures on a host. The code is passed separately from the error message,
+ * so messages can be reworded freely.
  *
- * A query reports the cause in a field or section of its response. A failing script prints a *cause line* to standard
- * error, which consists of the character 0x1e, `cause=` and the name. The session removes that line from the output, so
- * it never appears in a message.
+ * A read-only query returns the code in its response. A failing script prints a marker line to standard error: the byte
+ * 0x1e followed by `cause=NAME`. That line is stripped from the output before the user sees it.
  */
 
 /**
- * A machine-readable reason for a failure on a host, such as `unsafe-path`. It selects the error's severity and advice.
- * Most failures have no such reason.
+ * A machine-readable code for a failure on a host, such as `unsafe-path`. It determines the severity of the diagnostic
+ * and the advice shown. Most failures do not have a code.
  */
 export type FailureCause = (typeof failureCauses)[number];
 
 const failureCauses = [
   // Another user could redirect the path, for example with a symlink attack. See `host/shell/walk/safe-walk.sh`.
   "unsafe-path",
-  // The effective user lacks search permission on a parent directory.
+  // The user that runs the script lacks search (`x`) permission on a parent directory.
   "search-denied",
-  // The query failed, timed out or returned an unexpected response.
+  // A command that reads the host's current state failed, timed out or returned unexpected output.
   "query-failed",
-  // The host has several container engines, and the step selects none.
+  // Several container engines are installed on the host, and the step does not specify which one to use.
   "ambiguous-engine",
   // A user's command or a validation command could not be started.
   "not-started",

@@ -7,7 +7,9 @@
  * a new character.
  */
 
-/** The grapheme segmenter. It is created lazily, because that takes 20 ms and ASCII strings do not need it. */
+/**
+ * The grapheme segmenter. It is created on first use, because creating it takes 20 ms and ASCII strings do not need it.
+ */
 let segmenter: Intl.Segmenter | undefined;
 
 /**
@@ -17,8 +19,8 @@ let segmenter: Intl.Segmenter | undefined;
 const conjunctBoundary = /(?<=[\p{M}\u200d])(?![\u0e33\u0eb3])(?=\p{Lo})/u;
 
 /**
- * Matches scripts such as Devanagari, in which a virama sign joins consonants. Other text can skip the extra splitting
- * step.
+ * Matches characters from writing systems such as Devanagari, where a virama sign joins consonants. Only such text
+ * needs to be split again at `conjunctBoundary`.
  */
 const mayBeConjunct = /[\u0900-\u0dff\u1000-\u1aff\u1b00-\u1cff\ua800-\uabff\u{11000}-\u{11fff}]/u;
 
@@ -40,17 +42,17 @@ function* segmentGraphemes(text: string): Generator<string> {
 const windowSize = 512;
 
 /**
- * Yields the grapheme clusters of a string by segmenting one window at a time.
+ * Yields the grapheme clusters of a string. The string is processed in small chunks, because `Intl.Segmenter` takes
+ * quadratic time on long runs of joined emoji and flags.
  *
- * `Intl.Segmenter` takes quadratic time on long runs of joined emoji and flags. The last cluster of a window may be
- * incomplete, so the next window starts at that cluster.
+ * The last cluster of a chunk may be incomplete, so the next chunk starts at that cluster.
  */
 function* segmentInWindows(text: string): Generator<string> {
   let start = 0;
   let size = windowSize;
   while (start < text.length) {
     let end = Math.min(start + size, text.length);
-    // A split surrogate pair would be counted as a separate character.
+    // Do not end the chunk in the middle of a surrogate pair, or each half would count as a separate character.
     if (end < text.length && /[\ud800-\udbff]/.test(text[end - 1]!)) end++;
     const part = text.slice(start, end);
     const last = end === text.length;

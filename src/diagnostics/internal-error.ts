@@ -33,7 +33,7 @@ export function internalErrorDiagnostic(error: unknown, during?: string): Diagno
 export const getStackTrace = ({ cause }: Diagnostic): string | undefined =>
   cause === undefined ? undefined : formatStackTrace(cause);
 
-/** An error whose message contains no configuration values and is therefore safe to show. */
+/** An error whose message never contains configuration values, so it can be shown without leaking secrets. */
 export class DisplayableError extends Error {}
 
 /**
@@ -51,8 +51,8 @@ export const formatStackTrace = (error: unknown): string =>
   [getErrorName(error), ...getStackFrames(error)].join("\n");
 
 /**
- * Returns the name of an error. A name can be any string, so one that is not a short identifier is replaced with
- * `Error`.
+ * Returns the name of an error, such as `TypeError`. Anything other than a short identifier is replaced with `Error`,
+ * because it could contain sensitive data.
  */
 const getErrorName = (error: unknown): string => {
   if (!(error instanceof Error)) return typeof error;

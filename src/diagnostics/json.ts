@@ -24,7 +24,7 @@ export interface DiagnosticJson {
   readonly summary: string;
   readonly detail: string;
   readonly address?: string;
-  /** The name of the host in its circuit. This field is an addition to OpenTofu's format. */
+  /** The name of the affected host, as written in the configuration. OpenTofu's format does not have this field. */
   readonly host?: string;
   readonly range?: {
     readonly filename: string;

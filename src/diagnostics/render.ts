@@ -43,7 +43,8 @@ export function renderDiagnostic(unmasked: Diagnostic, options: DiagnosticRender
 const maxNameLength = 200;
 
 /**
- * The maximum length of a word in a detail before its middle is elided. Public keys have up to 1,500 characters or so.
+ * The maximum length of a word in a diagnostic's detail text. Longer words are shortened in the middle. The limit
+ * leaves room for public keys, which can be about 1,500 characters long.
  */
 const maxWordLength = 2000;
 
@@ -60,7 +61,10 @@ function locationLines(diagnostic: Diagnostic, options: DiagnosticRenderOptions)
   return [...(instance === undefined ? [] : [`  ${instance},`]), source, ...snippet];
 }
 
-/** Returns `with web / config on web1, setting mode` for a step, and `with conn3x_file.motd.mode` for a plain resource. */
+/**
+ * Formats the "with ..." line of a diagnostic, such as `with web / config on web1, setting mode` for a step or
+ * `with conn3x_file.motd.mode` for a plain resource.
+ */
 function formatInstance({ address, stepName, attribute = [], host }: Diagnostic): string | undefined {
   const path = formatPath(attribute);
   if (stepName !== undefined)
@@ -79,10 +83,12 @@ function formatRange({ file, start }: SourceRange): string {
 }
 
 /**
- * Lists the outermost block and the labelled inner blocks that enclose an offset. Returns undefined outside any block.
+ * Describes the HCL blocks that enclose an offset, such as `circuit "web", step "config"`. Nested blocks without labels
+ * are omitted. Returns undefined if the offset is outside any block.
  */
 export function describeBlockContext(file: SourceFile, offset: number): string | undefined {
-  // A variable file has no blocks. Text that resembles a block header may be a secret value with a missing equals sign.
+  // Variable files cannot contain blocks. Text that looks like a block header there may be a secret whose `=` is
+  // missing, so do not print it.
   if (file.holdsValues) return undefined;
   const blocks = enclosingBlocks(file, offset).filter((header, i) => i === 0 || header.includes(" "));
   return blocks.length === 0 ? undefined : blocks.join(", ");

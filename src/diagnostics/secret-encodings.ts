@@ -15,8 +15,8 @@ export function listSecretEncodings(secret: string): readonly string[] {
 }
 
 /**
- * The length in characters above which some encodings of a secret are skipped. Such long secrets are file contents,
- * which do not appear in URLs.
+ * Secrets longer than this many characters are masked only in their most common encodings. Such secrets are file
+ * contents, which never appear in URLs, for example.
  */
 const maxLengthForAllForms = 32 * 1024;
 
@@ -34,12 +34,12 @@ const commonForms = (text: string): readonly string[] => [
   JSON.stringify(text).slice(1, -1),
 ];
 
-/** Matches strings that shells, JSON and URLs all leave unescaped. */
+/** Matches strings that do not need escaping in a shell, in JSON or in a URL. */
 const needsNoEscaping = /^[\w.-]*$/;
 
 /**
- * Returns the shell-escaped forms of a string: in single quotes (nested twice for `become`), and as printed by `set -x`
- * in dash and bash and by `printf %q`.
+ * Returns the ways a string can look after shell escaping. These include single quoting (applied twice under `become`),
+ * `set -x` output from dash and bash, and `printf %q` output.
  */
 function shellForms(text: string): readonly string[] {
   const quoted = escapeSingleQuotes(text);

@@ -3,7 +3,7 @@ import { isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../values/ip-address.ts";
 
 /**
- * The length in characters above which no alternative spellings of a secret are generated. Such long secrets are file
+ * Secrets longer than this many characters are not expanded into variants such as lower case. Such secrets are file
  * contents, which programs do not reformat.
  */
 const maxLength = 4096;

@@ -4,7 +4,7 @@ import type { SourceRange } from "./source.ts";
 import { maskExcerpt } from "./source-masking.ts";
 import { displayWidth, graphemes, sanitizeText } from "./terminal-text.ts";
 
-/** The maximum number of source lines that are shown for one range. */
+/** The maximum number of source lines to show in a diagnostic's code snippet. */
 const maxLines = 4;
 const ellipsis = "…";
 
@@ -58,15 +58,18 @@ function markedLines(range: SourceRange): HighlightedSourceLine[] {
 export const startOfLine = (text: string, offset: number): number =>
   offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 
-/** The maximum number of characters that are read for each part of a line. No terminal is wider than this. */
+/**
+ * The maximum number of characters to read before, inside and after the highlighted range of a line. No terminal is
+ * wider than this.
+ */
 const maxContextLength = 4000;
 
 /** A function that returns the source text between two offsets, with secrets masked. */
 type SourceExcerptReader = (from: number, to: number) => string;
 
 /**
- * Creates a function that reads source excerpts with secrets masked. If the range is flagged as `shown`, its own text
- * stays visible.
+ * Creates a function that returns source text with secrets masked. If the range is known not to be secret (`shown` is
+ * true), the text inside it is left unmasked.
  */
 export const createExcerptReader =
   ({ file, start, end, shown }: SourceRange): SourceExcerptReader =>

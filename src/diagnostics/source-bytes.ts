@@ -4,10 +4,10 @@ import { SourceFile } from "./source.ts";
 import { systemErrorText } from "./system-error.ts";
 
 /**
- * Decodes the bytes of a source file.
+ * Decodes the bytes of a source file as UTF-8.
  *
  * @param name the file name to show to the user
- * @param holds `"values"` for a variable file whose name does not identify it as one
+ * @param holds pass `"values"` to treat the file as a variable file even if it is not named `*.tfvars`
  * @throws TypeError if the bytes are not valid UTF-8
  */
 export function decodeSourceFile(name: string, bytes: Uint8Array, holds?: "values"): SourceFile {

@@ -17,7 +17,8 @@ interface OffsetRange {
 }
 
 /**
- * Matches the names of settings that are treated as secret in every block. Names of key files and users do not match.
+ * Matches setting names that imply a secret value, such as `password` or `api_key`. Settings that only name a key file
+ * or a user do not match.
  */
 const secretName =
   /^(?:.*_)?(?:pass(?:word|phrase|wd)?|pw|pwd|secrets?|secret_.*|tokens?|credentials?|private_key|api_?key|access_key|conn_str)$/i;
@@ -29,8 +30,8 @@ const secretSettings = new Set(["stdin", "circuit_logins", "password_hash", "aut
 export const isSecretName = (name: string): boolean => secretName.test(name) || secretSettings.has(name);
 
 /**
- * Caches the masked spans of each file. `names` is the number of secret setting names at scan time, so an entry is
- * recomputed if more are added.
+ * Caches the text ranges to mask in each file. `names` records how many secret setting names were known when the file
+ * was scanned, so that it is scanned again if more are added.
  */
 const spanCache = new WeakMap<
   SourceFile,
@@ -47,7 +48,7 @@ function findMaskedSpans(file: SourceFile): readonly OffsetRange[] {
   return spans;
 }
 
-/** The text that replaces a masked span in an excerpt. */
+/** The placeholder that is shown instead of a secret value in a source code snippet. */
 const placeholder = "…";
 
 /**
@@ -82,7 +83,8 @@ function subtractSpan({ start, end }: OffsetRange, other: OffsetRange | undefine
 const minMaskedLength = 4;
 
 /**
- * Returns the masked literals on the lines of a range, longest first, so that they can also be masked in messages.
+ * Returns the secret literals on the source lines of a diagnostic, longest first, so that they can also be masked in
+ * its message.
  *
  * Short strings are omitted, except for an unquoted word at the start of the range, which is probably a secret with
  * missing quotes.
@@ -155,8 +157,8 @@ function trimSpan(text: string, from: number, to: number): readonly OffsetRange[
 }
 
 /**
- * An HCL block or object that is being scanned. `candidates` are the values to mask if it turns out to be declared
- * sensitive or ephemeral.
+ * An HCL block or object that is being scanned for secrets. `candidates` holds its `default` and `value` literals,
+ * which are masked if the block turns out to set `sensitive` or `ephemeral`.
  */
 interface MaskingScope {
   readonly candidates: OffsetRange[];
@@ -188,15 +190,15 @@ function findSecretSpans(file: SourceFile, all: readonly ApproximateHclToken[]):
 }
 
 /**
- * Returns the token index of a setting's value or of the argument of `sensitive()`, or undefined if token `i` starts
- * neither.
+ * If token `i` is a setting name or a `sensitive()` call, returns the index of the first token of its value or
+ * argument. Otherwise returns undefined.
  */
 function findValueStart(tokens: readonly ApproximateHclToken[], i: number): number | undefined {
   const [before, { kind, text }, next] = [tokens[i - 1], tokens[i]!, tokens[i + 1]];
   if (kind !== "word" && kind !== "string") return undefined;
   if (next?.text === "=" || next?.text === ":") return before?.text === "." ? undefined : i + 2;
   if (kind === "word" && text === "sensitive" && next?.text === "(") return i + 2;
-  // A secret setting is also recognized if its equals sign is missing.
+  // Also detect a secret when the equals sign is missing, as in `password "hunter2"`.
   const starts = before === undefined || before.kind === "newline" || /^[{,]$/.test(before.text);
   return kind === "word" &&
     starts &&
@@ -206,7 +208,10 @@ function findValueStart(tokens: readonly ApproximateHclToken[], i: number): numb
     : undefined;
 }
 
-/** Returns the token index after a value, which ends at a newline, a comma or the enclosing closing bracket. */
+/**
+ * Returns the index of the first token after a value. The value ends at a newline, a comma or the closing bracket of
+ * its container.
+ */
 function findValueEnd(tokens: readonly ApproximateHclToken[], from: number): number {
   let depth = 0;
   for (let i = from; i < tokens.length; i++) {
@@ -220,7 +225,10 @@ function findValueEnd(tokens: readonly ApproximateHclToken[], from: number): num
 
 const keywords = new Set(["true", "false", "null", "for", "in", "if"]);
 
-/** Returns the spans of the literals in an expression. References, function calls and operators are safe to show. */
+/**
+ * Returns the positions of the literals in an expression, so that they can be masked. References, function names and
+ * operators are safe to show.
+ */
 function findLiteralSpans(
   tokens: readonly ApproximateHclToken[],
   from: number,

@@ -18,8 +18,8 @@ export interface SourcePosition {
 export class SourceFile {
   #lineStarts: number[] | undefined;
   /**
-   * Caches, for each line, the offsets of UTF-16 code units that continue a character (such as combining accents) and
-   * so add no column.
+   * A per-line cache for computing column numbers. It holds the offsets of UTF-16 code units that belong to the
+   * previous character, such as combining accents.
    */
   readonly #characters = new Map<number, readonly number[]>();
   /** A cache, keyed by line number, of the byte offset at which the line starts. */
@@ -53,8 +53,8 @@ export class SourceFile {
   }
 
   /**
-   * Marks settings as secret. This happens after loading, because sensitive variables are known only once all modules
-   * are read.
+   * Registers setting names whose values must be masked in snippets of this file. It is called after loading, because
+   * sensitive variables are not known until all modules have been read.
    */
   conceal(names: Iterable<string>): void {
     for (const name of names) this.#secretNames.add(name);
@@ -127,8 +127,8 @@ export class SourceFile {
 const nonAsciiRun = /[ -~]?[^ -~]+(?:[ -~][^ -~]+)*[ -~]?/gu;
 
 /**
- * Returns the offsets of the code units that do not start a character, in ascending order. Only non-ASCII parts are
- * segmented, because segmenting a line of several megabytes would take seconds.
+ * Returns the sorted offsets of the UTF-16 code units that belong to the previous character, such as combining accents.
+ * ASCII text is skipped, because segmenting a line of several megabytes would take seconds.
  */
 function findContinuationOffsets(text: string): readonly number[] {
   const found: number[] = [];
@@ -159,6 +159,6 @@ export interface SourceRange {
   readonly file: SourceFile;
   readonly start: number;
   readonly end: number;
-  /** Whether this range of a variable file is known not to be secret, so that excerpts may show it. */
+  /** True if this part of a variable file is known not to be secret, so error snippets may show it unmasked. */
   readonly shown?: boolean;
 }

@@ -7,14 +7,14 @@
  */
 import { StringSearchTrie } from "../values/secrets/string-search-trie.ts";
 
-/** A growing set of strings that can be masked in any text. */
+/** Collects secret strings and masks them wherever they occur in a given text. */
 export interface StringMasker {
   /** Registers a string for masking. Strings below the minimum length are ignored. */
   add(text: string): void;
   /**
-   * Replaces all registered strings in `text` with the mask. Overlapping occurrences share one mask.
+   * Replaces all registered strings in `text` with the mask. Overlapping matches are replaced by a single mask.
    *
-   * @param isTruncated whether the text was cut off. If so, a prefix of a registered string at its end is also masked.
+   * @param isTruncated whether the text was cut off. If so, a partial secret at the end of the text is masked too.
    */
   hide(text: string, isTruncated?: boolean): string;
 }
@@ -33,7 +33,7 @@ export const defaultMinMaskLength = 4;
 export function createStringMasker(mask: string, minLength = defaultMinMaskLength): StringMasker {
   const all = new Set<string>();
   const index = new StringSearchTrie(minLength);
-  /** The registered strings in code unit order. It is reset to undefined when a string is added. */
+  /** A sorted copy of the strings to mask, for binary search. It is discarded whenever a string is added. */
   let sorted: readonly string[] | undefined;
   let longest = 0;
 

@@ -37,8 +37,8 @@ export function didYouMean(name: string, candidates: Iterable<string>): string {
 }
 
 /**
- * Removes {@link didYouMean} suggestions from a message, because a name that resembles a secret would reveal the
- * secret.
+ * Removes "Did you mean …?" suggestions from a message. If the misspelled input is a secret, suggesting a similar name
+ * would give it away.
  */
 export const removeSuggestions = (text: string): string =>
   text.replace(new RegExp(String.raw` ?${suggestionPrefix} "(?:[^"\\]|\\.)*"\?`, "g"), "");

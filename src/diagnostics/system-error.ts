@@ -51,7 +51,7 @@ const advice: Readonly<Record<string, string>> = {
 export function systemErrorText(error: unknown): string {
   const { code, errno, syscall, message, path } = error as Partial<NodeJS.ErrnoException>;
   const known = code === undefined ? undefined : descriptions[code];
-  // Network errors keep Node's message, because it includes the address.
+  // Network errors keep Node's message, because it includes the network address.
   const isFileError = path !== undefined || syscall === "write" || syscall?.startsWith("f") === true;
   const named = errno === undefined || !isFileError ? undefined : getSystemErrorMap().get(errno)?.[1];
   return known ?? named ?? (syscall !== undefined ? message : undefined) ?? describeErrorLocation(error);

@@ -37,8 +37,8 @@ const binary = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 export const isBinary = (text: string): boolean => binary.test(text);
 
 /**
- * Matches blank or invisible characters that {@link sanitizeText} does not replace. Joiners match only after ASCII
- * characters, because they are legitimate in other scripts and in emoji.
+ * Matches blank or invisible characters that {@link sanitizeText} does not replace. Zero-width joiners are not matched
+ * after non-ASCII characters, because emoji and some languages need them.
  */
 const lookalike =
   /[\u00a0\u00ad\u115f\u1160\u1680\u180e\u2000-\u200a\u202f\u205f\u2800\u3000\u3164\uffa0\u{e0001}-\u{e007f}]|(?<!\P{ASCII})(?:\u034f|\u200c|\u200d)/gu;
@@ -50,7 +50,7 @@ export const labelInvisibleCharacters = (text: string): string =>
     (character) => `‹U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`,
   );
 
-/** Elides the middle of each word that has more than `longest` characters. */
+/** Shortens each word of more than `longest` characters by replacing its middle with an ellipsis. */
 export const shortenLongWords = (text: string, longest: number): string =>
   text.length <= longest
     ? text
@@ -120,9 +120,12 @@ const inlineCommand = /(##(?:vso|teamcity)?)\[/gi;
 export const escapeCiCommands = (text: string): string =>
   text.replace(commandLine, "| ").replace(inlineCommand, "$1\\[");
 
-/** Escapes logging commands in a JSON document without changing its value. They can only occur inside strings. */
+/**
+ * Escapes CI logging commands such as `##[error]` in a JSON document, without changing the parsed value. Such commands
+ * can only occur inside JSON strings.
+ */
 export const escapeCiCommandsInJson = (json: string): string => json.replace(inlineCommand, "$1\\u005b");
 
-/** Escapes logging commands in the text of an HTML element without changing how it is displayed. */
+/** Escapes CI logging commands such as `::error::` in HTML text, without changing how the text is displayed. */
 export const escapeCiCommandsInHtml = (html: string): string =>
   html.replace(/^([^\S\n]*):(?=:)/gm, "$1&#58;").replace(inlineCommand, "$1&#91;");

@@ -10,7 +10,7 @@ export interface ApproximateHclToken {
   readonly start: number;
   readonly end: number;
   readonly text: string;
-  /** Whether the token is a string without a closing quote, which ends at the end of the line or file. */
+  /** True if the token is a string whose closing quote is missing. Such a token runs to the end of the line or file. */
   readonly broken?: true;
 }
 

@@ -9,7 +9,7 @@ export interface ApplyOutcome {
   readonly replaced: number;
   /** The number of deleted instances, including those whose replacement failed after the old object was deleted. */
   readonly deleted: number;
-  /** The number of instances that were removed from the state while their objects stayed on the host, if known. */
+  /** The number of resource instances that were removed from the state but left in place on the host, if known. */
   readonly kept?: number;
   /** The number of imported instances, if known. */
   readonly imported?: number;
@@ -19,11 +19,11 @@ export interface ApplyOutcome {
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**
-   * The addresses of instances that could not be refreshed during planning. A second refresh after the apply confirmed
-   * that they have no drift.
+   * The addresses of instances that could not be refreshed during planning, but were refreshed after the apply and
+   * showed no drift.
    */
   readonly confirmed?: ReadonlySet<string>;
-  /** The output values in the state after the apply. Sensitive values are marked. */
+  /** The output values in the state after the apply. Sensitive values are flagged as sensitive. */
   readonly outputs: ReadonlyMap<string, Value>;
   readonly diagnostics: readonly Diagnostic[];
 }

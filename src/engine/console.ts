@@ -42,7 +42,10 @@ export interface ExpressionConsole {
   };
 }
 
-/** Creates a console for a configuration and its state. The console is undefined if the configuration has errors. */
+/**
+ * Creates an expression console, like `terraform console`, for a configuration and its state. The returned `console` is
+ * undefined if the configuration has errors.
+ */
 export function openConsole(options: ConsoleOptions): {
   readonly console: ExpressionConsole | undefined;
   readonly diagnostics: readonly Diagnostic[];

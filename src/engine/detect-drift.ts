@@ -1,7 +1,4 @@
-/**
- * @module Detects drift by comparing the hosts with the last apply. It does not lock the state, and writes neither the
- * state nor the journal.
- */
+/** @module Detects drift by comparing the hosts with the last applied values. It never locks or modifies the state. */
 
 import type { Configuration } from "../compiler/index.ts";
 import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
@@ -97,8 +94,8 @@ function listStoredAddresses(stored: MutableState, loaded: LoadedConfiguration):
 }
 
 /**
- * Filters the state by options such as `-target` and `-limit`. These may also name configured instances that are not in
- * the state yet.
+ * Filters the resources in the state by options such as `-target` and `-limit`. These options may also refer to
+ * instances that are in the configuration but not yet in the state.
  */
 function selectStoredResources(
   stored: MutableState["resources"],
@@ -153,7 +150,7 @@ function getLastAppliedObject({ before, stored, type }: RefreshedInstance): Valu
   return lastApplied(before, decodePrivate(type.schema, stored.private));
 }
 
-/** Removes drift in externally managed settings (`drift.ignore`) from a change. */
+/** Removes the settings listed in `drift.ignore` from the drift reported for a resource instance. */
 function withoutIgnoredDrift(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
   if (!(fields instanceof Map)) return change;

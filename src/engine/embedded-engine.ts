@@ -1,5 +1,5 @@
 /**
- * @module The {@link Engine} that runs in this process.
+ * @module The built-in {@link Engine}, which plans and applies in this process without running OpenTofu or Terraform.
  */
 
 import { resolve } from "node:path";
@@ -60,7 +60,7 @@ export const embeddedEngine: Engine = {
     return isRemote ? name : resolve(name);
   },
 
-  // A no-op, because the embedded engine registers each sensitive value as it evaluates it.
+  // Nothing to do here: the built-in engine registers sensitive values for redaction as it evaluates them.
   registerSecrets: async () => {},
 
   init,
@@ -147,8 +147,8 @@ async function init(request: InitRequest): Promise<InitResult> {
 }
 
 /**
- * Returns errors for blocks that the embedded engine does not support. A block is reported once even if its module is
- * called twice.
+ * Returns errors for blocks that the built-in engine does not support. Each block is reported only once, even if its
+ * module is called several times.
  */
 function unsupportedBlockErrors(configuration: Configuration): readonly Diagnostic[] {
   const found = [...walkConfigurations(configuration)].flatMap((one) =>
@@ -157,13 +157,16 @@ function unsupportedBlockErrors(configuration: Configuration): readonly Diagnost
   return [...new Map(found.map((one) => [one.range, one])).values()];
 }
 
-/** Checks the values of the configuration, and warns about blocks that this engine does not support. */
+/**
+ * Validates the configuration, and warns about blocks that require OpenTofu or Terraform instead of the built-in
+ * engine.
+ */
 function validate({ configuration, variables: supplied }: ValidateRequest): readonly Diagnostic[] {
   if (configuration.incomplete) return [];
   const variables = supplied.incomplete
     ? withUnreadVariables(supplied.inputs, configuration)
     : supplied.inputs;
-  // Validation sends no requests, so this pool never opens a connection.
+  // Validation never contacts a host, so this SSH session pool stays unused.
   const provider = createProvider({ sessions: createSessionPool() });
   const found = validateConfiguration({ configuration, provider, variables });
   const foreign = [...walkConfigurations(configuration)].flatMap((one) =>

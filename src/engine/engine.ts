@@ -23,15 +23,15 @@ import type { UnlockedStateReadResult } from "./state/read-without-lock.ts";
 export interface Engine {
   /** The value of `-engine` that selects this engine: `embedded`, or the name or path of a program. */
   readonly name: string;
-  /** The command-line options that a follow-up command must repeat to select the same engine. */
+  /** The command-line options that select this engine, for inclusion in follow-up commands suggested to the user. */
   readonly selectingOptions: readonly string[];
   readonly capabilities: EngineCapabilities;
 
   /** Returns the name of the workspace that the engine uses in the current directory. */
   workspace(): string;
   /**
-   * Returns a stable ID for the state, or undefined if the engine cannot determine one. A run uses the ID to recognize
-   * processes that an earlier run of the same project left on a host.
+   * Returns a stable ID for the project's state, or undefined if it cannot be determined. The ID is used to recognize
+   * processes that an earlier run of the same project left behind on a host.
    */
   projectId(project: Project): Promise<string | undefined>;
   /**
@@ -44,15 +44,21 @@ export interface Engine {
   init(request: InitRequest): Promise<InitResult>;
   /** Validates the configuration. Errors already reported while compiling it or loading variables are not repeated. */
   validate(request: ValidateRequest): Promise<readonly Diagnostic[]>;
-  /** Creates a plan. The caller must close the run, which may hold the state lock. */
+  /**
+   * Creates a plan and returns a run object that can apply it. The caller must close the run, because it may hold the
+   * state lock.
+   */
   startRun(request: RunRequest): Promise<PlanApplyRun>;
   /** Opens a plan that {@link PlanApplyRun.save} wrote. */
   openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
-  /** Compares the hosts with the last apply, without locking or writing the state. */
+  /** Detects drift by comparing the hosts with the last applied values. It does not lock or modify the state. */
   detectDrift(request: DriftRequest): Promise<DriftResult>;
   /** Imports one existing object into the state, without a plan. */
   importInstance(request: ImportRequest): Promise<readonly Diagnostic[]>;
-  /** Evaluates expressions from standard input until it ends, and returns whether the session succeeded. */
+  /**
+   * Runs an expression console, like `terraform console`, until standard input ends. Returns whether the session
+   * succeeded.
+   */
   runConsole(request: ConsoleRequest): Promise<boolean>;
 
   /** Reads the state without locking it. */
@@ -61,13 +67,21 @@ export interface Engine {
   removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
   /** Moves an instance, a resource or a module to another address in the state. */
   moveInstances(request: StateEditRequest, source: string, destination: string): Promise<StateEditResult>;
-  /** Replaces the state. Unless `force` is set, a state that is older or has another lineage is rejected. */
+  /**
+   * Overwrites the state, like `terraform state push`. Unless `force` is set, the new state is rejected if it is older
+   * or has a different lineage.
+   */
   pushState(request: StateWriteRequest, text: string, force: boolean): Promise<StateCommandResult>;
-  /** Releases a lock that another run holds. The result is undefined if `confirm` declines. */
+  /**
+   * Releases a state lock that is held by another run. Returns undefined if the user declines the confirmation prompt.
+   */
   forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined>;
 }
 
-/** The differences between engines that callers must take into account. */
+/**
+ * Describes how the built-in engine and the external engines (OpenTofu and Terraform) differ in ways that affect
+ * callers.
+ */
 export interface EngineCapabilities {
   /** Whether the engine needs permission to start programs on this machine. */
   readonly startsPrograms: boolean;
@@ -94,20 +108,23 @@ export interface Project {
   readonly statePath: string | undefined;
 }
 
-/** The connections to hosts and the interrupt signals of one command. The caller opens and closes them. */
+/** The host connections and interrupt signals for one CLI command. The caller opens and closes the connections. */
 export interface HostConnections {
   readonly sessions: SessionPool;
-  /** The provider that uses `sessions`. */
+  /** The provider instance, which reaches the hosts through the SSH connections in `sessions`. */
   readonly provider: Provider;
-  /** Aborted by the first interrupt. Running operations finish, and no new ones start. */
+  /** Fires on the first Ctrl-C. Running operations are allowed to finish, but no new ones start. */
   readonly signal?: AbortSignal;
-  /** Aborted by the second interrupt. Running operations are abandoned. */
+  /** Fires on the second Ctrl-C. Running operations are abandoned. */
   readonly forceSignal?: AbortSignal;
   /** Called when the engine delegates to a child process, which handles Ctrl-C from then on. */
   readonly onDelegated?: () => void;
 }
 
-/** Opens connections for the duration of `work`. An engine calls it only if the operation needs them. */
+/**
+ * Runs `work` with connections to the hosts, and closes them afterwards. An engine only calls this if the operation
+ * needs connections.
+ */
 export type HostConnectionOpener = <T>(work: (connections: HostConnections) => Promise<T>) => Promise<T>;
 
 export interface InitRequest {
@@ -127,7 +144,7 @@ export interface InitRequest {
 
 export interface InitResult {
   readonly diagnostics: readonly Diagnostic[];
-  /** The backend and the number of instances that were copied to it, if the engine reports them. */
+  /** The state backend and the number of resource instances that were migrated to it, if the engine reports them. */
   readonly backend?: { readonly type?: string; readonly name?: string; readonly copied?: number };
   /** The name and version of the external program (OpenTofu or Terraform). It is absent for the embedded engine. */
   readonly program?: { readonly product: string; readonly version: string };
@@ -137,10 +154,10 @@ export interface ValidateRequest {
   /** The configuration, which may have errors. */
   readonly configuration: Configuration;
   readonly variables: {
-    /** The values that could be read, lowest precedence first. */
+    /** The input variable values that were loaded successfully, lowest precedence first. */
     readonly inputs: readonly VariableInput[];
     readonly diagnostics: readonly Diagnostic[];
-    /** Whether some values could not be read. */
+    /** Whether some input variable values failed to load. */
     readonly incomplete: boolean;
   };
   readonly connect: HostConnectionOpener;
@@ -164,7 +181,7 @@ export interface DriftResult {
 
 export interface RunRequest extends DriftRequest {
   readonly mode: Plan["mode"];
-  /** Whether to read the hosts before planning. */
+  /** Whether to refresh the state from the hosts before planning. */
   readonly refresh: boolean;
   /** The addresses of instances to replace even if they are up to date. */
   readonly replace: readonly string[];
@@ -175,7 +192,7 @@ export interface RunRequest extends DriftRequest {
   readonly events: EventSink;
   /** The operation name to store in the lock info. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
-  /** Whether the caller may call {@link PlanApplyRun.save}. The default is false. */
+  /** Whether the plan may later be saved to a file with {@link PlanApplyRun.save}. The default is false. */
   readonly saves?: boolean;
   /**
    * Called with each resource as soon as it is planned, for streaming output. Engines that cannot stream a plan never
@@ -189,11 +206,14 @@ export interface PlanFile {
   /** The planning mode. An engine that has not parsed the plan file yet reports `normal`. */
   readonly mode: Plan["mode"];
   /**
-   * The variable values stored in the plan, for detecting conflicts with new values. It is absent if the engine does
-   * that check itself.
+   * The variable values stored in the saved plan, used to detect conflicts with values supplied at apply time. It is
+   * undefined if the engine performs that check itself.
    */
   readonly inputs?: SavedPlanVariables;
-  /** Starts a run with the mode, variables and selection of the saved plan. No host is read. */
+  /**
+   * Starts a run from the saved plan, using its planning mode, variables and filters such as `-target`. The hosts are
+   * not refreshed.
+   */
   startRun(request: RunRequest): Promise<PlanApplyRun>;
 }
 
@@ -213,12 +233,13 @@ export interface ConsoleRequest {
   readonly diagnostics: readonly Diagnostic[];
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
   /**
-   * Runs the interactive prompt on behalf of an engine that lacks its own. Resolves to true if the session succeeded.
+   * Runs the interactive console prompt, for engines that do not provide their own. Resolves to true if the session
+   * succeeded.
    */
   readonly prompt: (console: ExpressionConsole) => Promise<boolean>;
 }
 
-/** The location of a state. */
+/** The options that determine where the state is stored. */
 export interface StateLocationOptions extends Pick<Project, "statePath"> {
   /** Loads the configuration. An engine calls it only if it needs the configuration to find the state. */
   readonly loadConfiguration: () => Promise<Configuration>;
@@ -231,14 +252,14 @@ export interface StateWriteRequest extends StateLocationOptions {
 }
 
 export interface StateEditRequest extends StateWriteRequest {
-  /** Whether to report the edits without storing them. */
+  /** Whether to only report the changes to the state, without saving them. */
   readonly dryRun: boolean;
 }
 
 export interface UnlockRequest extends StateLocationOptions {
   readonly connect: HostConnectionOpener;
   readonly lockId: string;
-  /** Requests the user's approval to unlock the named state. */
+  /** Prompts the user to confirm unlocking the named state. */
   readonly confirm: (stateName: string) => Promise<boolean>;
 }
 

@@ -40,17 +40,20 @@ export interface ApplyContext extends ApplyOptions {
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
   readonly counter: ApplyOutcomeCollector;
-  /** The re-evaluated `for_each` of each resource whose `for_each` values were unknown at plan time. */
+  /**
+   * Caches `for_each` results by resource address, for resources whose `for_each` values were unknown at plan time and
+   * had to be evaluated again during the apply.
+   */
   readonly expansions: Map<string, InstanceExpansion>;
-  /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
+  /** Maps each resource with planned deletions to the other resources that must be deleted before it. */
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
   readonly deposedKeys: Map<PlannedInstance, string>;
-  /** The planned instances, grouped by host batch. */
+  /** The planned resource instances, grouped by the rollout batch that their host belongs to. */
   readonly batches: ReadonlyMap<string, readonly PlannedInstance[]>;
 }
 
-/** Writes the object that the provider returned for an instance to the state. */
+/** Saves a resource instance to the state, using the attributes that the provider returned. */
 export function storeInstance(
   { store }: ApplyContext,
   { key, type, loaded, existing, resource }: PlannedInstance,
@@ -73,13 +76,13 @@ export function storeInstance(
   store.put(type.name, name, instance, module);
 }
 
-/** Records in the journal that a create is starting, so that the next run can recover if this process is killed. */
+/** Writes a journal entry before a resource is created, so that the next run can recover if this process is killed. */
 export function journalCreate(
   { store }: ApplyContext,
   { key, type, loaded, resource, subject }: PlannedInstance,
   { planned, plannedPrivate, marks }: FinalPlan,
 ): void {
-  // Handlers create no object on the host, so no recovery is needed.
+  // A handler only runs an action, such as a restart, so a crash cannot leave an untracked resource behind.
   if (subject.role === "handler") return;
   const instance = encodeInstance({
     key,
@@ -97,8 +100,8 @@ export function journalCreate(
 }
 
 /**
- * Writes a journal entry before an update changes the host, for crash recovery. Such an update is recognized by its
- * `revision` attribute, which is unknown in the plan.
+ * Writes a crash recovery journal entry before an update. The entry is only needed if the update will change the host,
+ * which the plan indicates with an unknown `revision` attribute.
  */
 export function journalUpdate(
   { store }: ApplyContext,
@@ -120,7 +123,10 @@ const withUnknownsAsNull = (object: Value): Value => ({
   ),
 });
 
-/** Returns the reason why no further work may start on any host, or undefined if the run can continue. */
+/**
+ * Returns the reason why the whole apply must stop (an interrupt, or a failure to save the state), or undefined if it
+ * can continue.
+ */
 export function getStopReason({ signal, store }: ApplyContext): string | undefined {
   if (signal?.aborted) return "the run was stopped";
   return store.problem === undefined ? undefined : "the state cannot be saved";
@@ -136,7 +142,7 @@ export function skipIfBlocked(
   after: Iterable<string>,
 ): boolean {
   const { failureTracker, events, counter } = context;
-  // This replacement's delete phase failed or was skipped, which was reported at the time. Do not report it twice.
+  // If the delete half of a replacement failed or was skipped, it has already been reported. Do not report it twice.
   if (failureTracker.isFailedOrSkipped(instance)) return true;
   const because = getStopReason(context) ?? failureTracker.getSkipReason(instance, after);
   if (because === undefined) return false;
@@ -150,7 +156,7 @@ type AppliedAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 /** Details about the completion of an instance's action, for the `apply_complete` event. */
 interface ApplyCompletionDetails {
-  /** Whether a delete left the object on the host. */
+  /** Whether the resource was only removed from the state and left in place on the host. */
   readonly kept?: boolean;
   /** Whether an update turned out to be unnecessary. */
   readonly unchanged?: boolean;
@@ -158,7 +164,7 @@ interface ApplyCompletionDetails {
   readonly idle?: boolean;
   /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: AppliedAction;
-  /** The resulting object. */
+  /** The attributes of the resource instance after the action. */
   readonly object?: Value;
 }
 
@@ -207,8 +213,8 @@ export function emitApplyStart(
 }
 
 /**
- * Returns the `runs` field of a progress event for a handler. Consumers assume that a handler runs when it is created
- * and not when it is updated, so the field is set only for exceptions to that rule.
+ * Returns the `runs` field of a progress event, which indicates whether a handler executes. By default, creating a
+ * handler resource executes it and updating it does not, so the field is only set when that default is wrong.
  */
 function getRunsField(
   { subject, decision }: PlannedInstance,
@@ -237,7 +243,8 @@ export function failInstance(
 }
 
 /**
- * Reports the errors of an instance with `ignore_errors` as warnings. Only instances that refer to it will be skipped.
+ * Reports the errors of a step with `ignore_errors` as warnings. Later steps still run, unless they refer to the failed
+ * step.
  */
 export function ignoreFailure(
   context: ApplyContext,
@@ -273,9 +280,9 @@ export const locateDiagnostics = (
 const loginPath = at("ssh");
 
 /**
- * Checks whether an object contains sensitive values that its resource type would not mask, such as a sensitive
- * variable in an ordinary attribute. Attributes that the schema declares sensitive are already masked. Login secrets
- * are ignored because they are never passed to a command.
+ * Checks whether a resource has sensitive values in attributes that its schema does not declare sensitive, for example
+ * from a sensitive variable. Secrets in the `ssh` connection settings do not count, because they are never passed to a
+ * command.
  */
 export const hasUndeclaredSecrets = (
   { sensitive }: Pick<ResourceTypeInfo, "sensitive">,

@@ -1,6 +1,4 @@
-/**
- * @module Creates or updates one instance.
- */
+/** @module Creates or updates a single resource instance during an apply. */
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
@@ -35,9 +33,10 @@ import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { skipUntriggeredHandler } from "./untriggered-handler.ts";
 
 /**
- * Creates or updates one instance, then saves and reports the result.
+ * Creates or updates one resource instance, then saves and reports the result.
  *
- * @param onWatching called when a handler has run and is only monitoring its service (see `ApplyRequest`)
+ * @param onWatching called when a handler has finished its action and is only waiting to confirm that the service stays
+ *   up
  */
 export async function applyInstance(
   context: ApplyContext,
@@ -74,7 +73,7 @@ export async function applyInstance(
   const isCreate = !updates && skipResponse === undefined;
   const deposedKey = isCreate && decision.createFirst === true ? depose(context, instance) : undefined;
   if (isCreate) journalCreate(context, instance, plan);
-  // Do not change the host if the change cannot be recorded. For example, another instance may have filled the disk.
+  // Do not change the host if the state can no longer be saved, for example because the disk is full.
   if (context.store.problem !== undefined) {
     emitEnd("apply_errored");
     failInstance(context, instance, [context.store.problem]);
@@ -106,7 +105,7 @@ interface StartedInstanceApply {
   readonly self: InstanceBindings;
   readonly plan: FinalPlan;
   readonly emitEnd: ReturnType<typeof emitApplyStart>;
-  /** The warnings from computing the final plan. */
+  /** The warnings from re-planning the instance at apply time. */
   readonly warnings?: readonly Diagnostic[];
   /** The deposed key of the old object, in a create-before-destroy replacement. */
   readonly deposedKey?: string | undefined;
@@ -155,7 +154,7 @@ export function handleApplyResponse(
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);
   const object = markedObject(type, response.state, plan.marks);
   if (!checkPostconditions(context, instance, self, object, emitEnd)) return;
-  // Most results are never referenced, so they are kept in packed form.
+  // Store the result in a compact form to save memory, since most results are never referenced.
   context.values.set(resource, key, pack(object));
   reportAll(context, locateDiagnostics(instance, problems));
   if (!isSkippedHandler && decision.action === "replace") context.counter.recordReplacement(instance);
@@ -168,8 +167,8 @@ export function handleApplyResponse(
 }
 
 /**
- * Returns the value that handlers see for a step that failed with `ignore_errors`. Its `revision` keeps the previous
- * value (null for a new step), so the failure does not look like a change.
+ * Returns the attributes of a step that failed with `ignore_errors`. Handlers are triggered when a step's `revision`
+ * attribute changes, so the previous revision is kept (null for a new step).
  */
 function withPriorRevision({ existing, decision }: PlannedInstance, { planned }: FinalPlan): Value {
   const before = decision.action === "update" ? getPath(existing!.object, at("revision")) : undefined;
@@ -214,8 +213,8 @@ async function applyWithRetries(
     await delay(interval, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted || store.problem !== undefined) return response;
     if (!isNull(prior)) continue;
-    // Plan the create again with the failed attempt's private data. Otherwise a partially created object would be
-    // mistaken for a pre-existing one.
+    // Before retrying a create, plan it again with the provider's private data from the failed attempt. Otherwise a
+    // half-created resource would be mistaken for one that already existed on the host.
     const replanned = await provider.planResource({ type, prior, config, priorPrivate: plannedPrivate });
     if (hasErrors(replanned.diagnostics)) continue;
     request = { ...request, planned: replanned.planned, plannedPrivate: replanned.private };
@@ -250,8 +249,8 @@ export function buildApplyRequest(
 }
 
 /**
- * Returns the provider's private data for a create-before-destroy replacement to inherit. It is inherited only if the
- * old and new instance manage the same object on the host, such as the same file.
+ * In a create-before-destroy replacement, returns the old instance's private provider data for the new instance to
+ * inherit. This only applies if both manage the same thing on the host, such as the same file.
  */
 function getInheritedPrivate(
   { decided }: ApplyContext,
@@ -285,8 +284,8 @@ export function resolveCurrentSelf(
   if (self.each === undefined || isWhollyKnown(self.each.value)) return self;
   let expansion = context.expansions.get(resource);
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
-  // In a rollout, the cached `for_each` may date from an earlier host batch, when this host's values were still
-  // unknown. Evaluate it again in that case.
+  // During a rolling apply, the cached `for_each` may have been evaluated for an earlier batch of hosts, when this
+  // host's values were still unknown. If so, evaluate it again.
   if (expansion === undefined || (known !== undefined && !isWhollyKnown(known))) {
     const expanded = expandResource(loaded!.resource, context.scopes.scope({}, undefined, loaded!.module));
     expansion = expanded.expansion ?? context.decided.expansions.get(resource)!;
@@ -298,10 +297,10 @@ export function resolveCurrentSelf(
 }
 
 /**
- * Stores the old object as deposed while its replacement is created (rule U2), in OpenTofu's format. If the run is interrupted,
- * the next run deletes the deposed object.
+ * Marks the old object as deposed in the state while its create-before-destroy replacement is created (rule U2). If the
+ * run is interrupted, the next run deletes the deposed object.
  *
- * @returns a key of 8 hexadecimal digits that is unique within the resource
+ * @returns the deposed key: 8 hexadecimal digits, as in OpenTofu, that are unique within the resource
  */
 function depose({ store }: ApplyContext, { resource, key }: PlannedInstance): string {
   const others = store.state.resources.get(resource)!.deposed;

@@ -61,7 +61,7 @@ import { runGroups } from "./task-scheduler.ts";
 /** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
 export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const { decided, store, provider, signal } = options;
-  // An interrupt cancels waits, but lets operations that are running on hosts finish.
+  // On Ctrl-C, stop polling and sleeping, but let operations that are already running on hosts finish.
   signal?.addEventListener("abort", () => provider.stop(), { once: true });
   const context = createApplyContext(options);
   storeRefreshed(context);
@@ -135,7 +135,9 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   return context;
 }
 
-/** Returns the circuits in which a failure on one host stops all hosts. */
+/**
+ * Returns the names of the `circuit` blocks with `on_failure = "stop"`, where a failure on one host stops all hosts.
+ */
 const listStopOnFailureCircuits = ({ hostSchedules }: PlanningResult): ReadonlySet<string> =>
   new Set(
     [...hostSchedules.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit),
@@ -167,14 +169,14 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
 }
 
 /**
- * Re-reads the hosts of a batch just before applying to them, and blocks any host that has drifted since the plan was
- * created (rule P5).
+ * Refreshes a batch of hosts just before changing them. Any host that has drifted since the plan was created is
+ * reported as failed and left unchanged (rule P5).
  */
 async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
   const instances = context.batches.get(batch) ?? [];
   if (getStopReason(context) !== undefined) return;
   const failures = await runPreflightCheck(instances, context.provider);
-  // The run was stopped during the check. A connection that closed for that reason is not a failure.
+  // If the run was interrupted during the drift check, do not report the resulting connection errors as failures.
   if (getStopReason(context) !== undefined) return;
   for (const { instance, diagnostics } of failures) {
     failInstance(context, instance, diagnostics);
@@ -209,15 +211,15 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
       if (isNull(object)) {
         const begun = store.begun.resources.get(address)?.instances.get(key);
         store.remove(address, key);
-        // The old object is gone, but an interrupted update may have created a new one. Keep the journal entry so that
-        // the new object is still tracked.
+        // The resource in the state no longer exists on the host, but an interrupted run may have created its
+        // replacement. Keep the crash recovery journal entry so that the replacement is still tracked.
         if (begun !== undefined) store.begin(type.name, name, begun, module);
         continue;
       }
       const unsettled = store.begun.isUpdating(address, key);
       store.put(type.name, name, refreshedToStateInstance(refreshed, loaded), module);
-      // Keep the instance flagged as partially updated. A refresh must not clear the flag; only a successful apply
-      // does.
+      // If an earlier update was interrupted, keep the instance flagged as partially updated. Only a successful apply
+      // may clear that flag, not a refresh.
       if (unsettled) store.beginUpdate(address, key);
     }
   }
@@ -285,8 +287,8 @@ function evaluateChecks(context: ApplyContext): readonly AggregateCheckResult[] 
 }
 
 /**
- * Re-evaluates the conditions of all instances. Even an unchanged instance may have a condition on a value that this
- * run changed.
+ * Re-evaluates the preconditions and postconditions of all resource instances. Unchanged instances are included,
+ * because their conditions may refer to values that this apply changed.
  */
 function evaluateInstanceConditions(context: ApplyContext): readonly CheckResult[] {
   const { decided, scopes, values } = context;
@@ -317,9 +319,9 @@ function isSameOutput(a: StateOutput, b: StateOutput): boolean {
 }
 
 /**
- * Groups instances by host batch. The keys come from {@link hostBatchKey}.
+ * Groups resource instances by the rollout batch of their host. The keys come from {@link hostBatchKey}.
  *
- * @param hostSchedules the rollout settings, keyed by circuit name
+ * @param hostSchedules the rollout settings of each `circuit` block, keyed by block name
  */
 const groupByHostBatch = (
   instances: readonly PlannedInstance[],
@@ -330,8 +332,8 @@ const groupByHostBatch = (
   );
 
 /**
- * Returns the map key for a batch of hosts. Batch 0 of every circuit has the key "first", as do resources outside
- * circuits.
+ * Returns the map key for a batch of hosts in a rollout. The first batches of all rollouts share the key "first", which
+ * is also used for resources that are not part of a rollout.
  */
 const hostBatchKey = (circuit: string | undefined, batch: number): string =>
   batch === 0 ? "first" : `${batch} ${circuit}`;
@@ -351,7 +353,8 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
 }
 
 /**
- * Waits for the rollout's pause before a host batch. If too many hosts have failed, stops the circuit instead.
+ * Waits for the configured `pause` before the next batch of hosts starts. If too many hosts have failed, aborts the
+ * rollout instead.
  *
  * @returns whether the batch may start
  */

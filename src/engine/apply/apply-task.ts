@@ -1,4 +1,4 @@
-/** @module The tasks of an apply, and the input from which they are ordered. */
+/** @module Defines the tasks that an apply runs, and the plan data needed to schedule them. */
 import type { StepBatchCalls } from "../../core/index.ts";
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -6,8 +6,9 @@ import type { PlannedDataSourceRead, PlannedInstance } from "../plan/planned-ins
 import type { TaskGroup } from "./task-scheduler.ts";
 
 /**
- * One task of an apply. It deletes an object (`destroy`), creates or updates one (`apply`), reads a data source (`read`),
- * deletes a deposed object (`destroy_deposed`), applies a step batch (`step_batch`), or starts a host batch (`start_host_batch`).
+ * A unit of work in an apply. It deletes a resource instance (`destroy`), creates or updates one (`apply`), reads a
+ * data source (`read`), deletes a deposed object (`destroy_deposed`), applies several steps together (`step_batch`), or
+ * starts the next batch of hosts in a rollout (`start_host_batch`).
  */
 export type ApplyTask =
   | {
@@ -23,7 +24,10 @@ export interface StepBatchTask {
   /** The first element of `instances`. */
   readonly instance: PlannedInstance;
   readonly instances: readonly PlannedInstance[];
-  /** The number of hosts that have changes in the step batch. */
+  /**
+   * The total number of hosts on which this group of steps has changes. It is used to divide the parallelism limit
+   * among them.
+   */
   readonly hosts: number;
 }
 
@@ -34,15 +38,15 @@ export interface TaskGraphInput {
   readonly deletes: readonly PlannedInstance[];
   readonly others: readonly PlannedInstance[];
   readonly reads?: readonly PlannedDataSourceRead[];
-  /** The rollout settings, keyed by circuit name. */
+  /** The rollout settings of each `circuit` block, keyed by block name. */
   readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
   /** The provider's API for applying adjacent steps together. If it is absent, each step is applied separately. */
   readonly stepBatches?: Pick<StepBatchCalls, "familyOf"> | undefined;
 }
 
 /**
- * Returns the instances whose objects are deleted before any create or update: removed instances and
- * destroy-before-create replacements.
+ * Returns the resource instances that are deleted before any create or update starts. These are the removed instances
+ * and the destroy-before-create replacements.
  */
 export const listEarlyDeletions = ({
   deletes,
@@ -64,8 +68,8 @@ export const listDeposedDeletions = ({
 ];
 
 /**
- * Checks whether an instance is a deposed object left over from an earlier run, and its resource is still in the
- * configuration.
+ * Checks whether a planned deletion is for a deposed object that an earlier run left behind, and whose resource is
+ * still in the configuration.
  */
 const isLeftoverDeposed = (
   { deposed, resource }: PlannedInstance,

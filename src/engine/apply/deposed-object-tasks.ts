@@ -1,7 +1,7 @@
 /**
- * @module Schedules the deletion of deposed objects (rule U2). A deposed object is deleted after its replacement and all
- * dependents have been applied, and after the dependents' own deposed objects have been deleted. Host batches do not
- * wait for the deletion, because a dependent may be in a later batch.
+ * @module Schedules the deletion of deposed objects. A deposed object is deleted after its replacement and all
+ * dependents have been applied, and after the dependents' own deposed objects have been deleted (rule U2). A rollout
+ * moves on to its next batch of hosts without waiting for the deletion, because a dependent may be in a later batch.
  */
 
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
@@ -43,7 +43,7 @@ export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGrou
 }
 
 /**
- * Groups a resource's deposed objects by the host or host batch that deletes them. The result is keyed by task group
+ * Groups the deletions of a resource's deposed objects by host or by rollout batch. The result is keyed by task group
  * name.
  */
 function groupByPartition(
@@ -67,8 +67,8 @@ function groupByPartition(
 }
 
 /**
- * Returns the task groups that must finish before deposed objects can be deleted, because they belong to a resource
- * that depends on those objects.
+ * Given a resource that depends on deposed objects, returns its task groups that must finish before those objects can
+ * be deleted.
  */
 function listPrerequisiteGroups(
   work: TaskGraphInput,

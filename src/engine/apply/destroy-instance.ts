@@ -27,7 +27,7 @@ export async function destroyInstance(context: ApplyContext, instance: PlannedIn
 /** Deletes the old object of a create-before-destroy replacement from this run or an earlier one. */
 export async function destroyDeposed(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   const deposed = instance.deposed ?? context.deposedKeys.get(instance);
-  // The new object was not created, and that has already been reported.
+  // Nothing was deposed, because creating the replacement failed or was skipped. That has already been reported.
   if (deposed === undefined) return;
   if (skipIfBlocked(context, instance, listDependents(instance.resource, context.loaded))) return;
   await destroyObject(context, instance, deposed);
@@ -55,7 +55,8 @@ async function destroyObject(
   if (isNull(response.state)) store.remove(resource, key, deposed);
   else if (deposed === undefined)
     storeInstance(context, instance, response, existing!.marks, existing!.stored.tainted);
-  // Flush the state before the host changes, so that the handler is still pending in the next run even after a crash.
+  // Flush the handler's removal from the state to storage before any step changes the host. After a crash, the next run
+  // then sees that the handler still has to run.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
     failureTracker.recordFailure(instance, `${subject.address} could not be destroyed`);

@@ -10,22 +10,22 @@ import { type InstanceFailureRecord, ResourceFailures } from "./resource-failure
 export class FailureTracker {
   /** The first failure on each host, keyed by `circuit/host`. */
   readonly #hosts = new Map<string, InstanceFailureRecord>();
-  /** The names of the failed hosts, keyed by circuit. */
+  /** The names of the hosts that have failed, keyed by the name of the `circuit` block that targets them. */
   readonly #failedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
   /** The failures of each resource, keyed by resource address. */
   readonly #resources = new Map<string, ResourceFailures>();
-  /** The host names of each circuit. */
+  /** The names of the hosts that each `circuit` block targets, keyed by block name. */
   readonly #members = new Map<string, Set<string>>();
-  /** Maps each stopped circuit to the reason why it was stopped. */
+  /** The `circuit` blocks whose rollout was aborted, each with the reason to show for its skipped steps. */
   readonly #stopped = new Map<string, string>();
   readonly #stopAll: ReadonlySet<string>;
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
 
   /**
-   * @param all every instance of the run, used to determine the hosts of each circuit
-   * @param stopAll the circuits in which a failure on one host stops later steps on all hosts (`on_failure = "stop"`)
+   * @param all every resource instance in the plan, used to find the hosts that each `circuit` block targets
+   * @param stopAll the names of the blocks with `on_failure = "stop"`, where a failure on one host stops all hosts
    */
   constructor(all: readonly PlannedInstance[], stopAll: ReadonlySet<string> = new Set()) {
     this.#stopAll = stopAll;
@@ -59,8 +59,8 @@ export class FailureTracker {
   }
 
   /**
-   * Records a failure and skips all of the circuit's remaining work on that host. Unlike an ordinary failure, this also
-   * skips other instances of the same step.
+   * Records a failure and skips all remaining steps of the `circuit` block on that host. Unlike an ordinary failure,
+   * this also skips the other instances of the failed step on that host.
    */
   blockHost(instance: PlannedInstance, because: string): void {
     this.recordFailure(instance, because);
@@ -77,12 +77,12 @@ export class FailureTracker {
     this.#ignored.set(instance.resource, resource.set(instance.key, because));
   }
 
-  /** Prevents any further instance of a circuit from starting. */
+  /** Aborts a `circuit` block on all of its hosts. Steps that have not started yet will be skipped. */
   stop(circuit: string, because: string): void {
     if (!this.#stopped.has(circuit)) this.#stopped.set(circuit, because);
   }
 
-  /** Returns the number of hosts on which a circuit was started and failed. */
+  /** Returns the number of hosts on which a step of the given `circuit` block has failed. */
   countFailedHosts(circuit: string): number {
     return this.#failedHosts.get(circuit)?.size ?? 0;
   }
@@ -93,9 +93,9 @@ export class FailureTracker {
   }
 
   /**
-   * Returns the reason why an instance must be skipped, or undefined if it may start.
+   * Returns the reason why a resource instance must be skipped, or undefined if it may start.
    *
-   * @param after the addresses of all resources that precede the instance in the current phase
+   * @param after the addresses of all resources that must be applied (or, for a deletion, deleted) before this instance
    */
   getSkipReason(instance: PlannedInstance, after: Iterable<string>): string | undefined {
     const { circuit } = instance.subject;
@@ -104,7 +104,7 @@ export class FailureTracker {
     if (this.#resources.size === 0 && this.#ignored.size === 0) return undefined;
     const host = hostKey(instance);
     const onHost = host === undefined ? undefined : this.#hosts.get(host);
-    // Instances of the same step start together, so a failure of one does not skip the others.
+    // All instances of a step start together, so a failed instance only blocks later steps, not its siblings.
     const isLater = onHost?.instance.resource !== instance.resource || this.#closed.has(host ?? "");
     if (onHost !== undefined && isLater) return onHost.because;
     return this.#referredTo(instance) ?? this.#before(instance, after)?.because;
@@ -127,9 +127,9 @@ export class FailureTracker {
   }
 
   /**
-   * Finds a failed dependency that blocks an instance. If the dependency failed on a host that this circuit also
-   * targets, only that host is blocked. If it failed elsewhere, such as on a separate database server, all of the
-   * circuit's hosts are blocked.
+   * Finds a failed dependency that blocks an instance. If the dependency failed on one of the hosts that this step runs
+   * on, only that host is blocked. If it failed elsewhere, such as on a separate database server, the step is blocked
+   * on all hosts.
    */
   #before({ subject }: PlannedInstance, after: Iterable<string>): InstanceFailureRecord | undefined {
     const { circuit, host } = subject;

@@ -19,7 +19,7 @@ import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
-  /** The fully known configuration, without marks. */
+  /** The configuration of the resource instance, with all values known and sensitivity marks removed. */
   readonly config: Value;
   /** The attribute changes with their final values. Changes that were unknown during planning are always included. */
   readonly edits: readonly PropertyChange[];
@@ -32,7 +32,7 @@ export type FinalPlanResult =
   | { readonly kind: "failed"; readonly diagnostics: readonly Diagnostic[] };
 
 /**
- * Computes the final plan of an instance, and checks that it is consistent with the original plan.
+ * Re-plans a resource instance at apply time, and checks that the result is consistent with the original plan.
  *
  * @param self the current `each` and `count` values, which may have been unknown during planning
  */
@@ -68,7 +68,10 @@ export async function computeFinalPlan(
   };
 }
 
-/** Returns the original plan as the final plan, for an instance whose configuration was fully known during planning. */
+/**
+ * Reuses the original plan at apply time. Re-planning is unnecessary if the instance's configuration was fully known
+ * during planning.
+ */
 export function reuseOriginalPlan({
   config,
   planned,
@@ -89,7 +92,7 @@ export function reuseOriginalPlan({
 interface ResolvedInstanceConfig {
   readonly kind: "config";
   readonly config: Value;
-  /** The sensitive paths in `config`. */
+  /** The paths of the sensitive values in `config`. */
   readonly marks: readonly MarkedPath[];
   readonly diagnostics: readonly Diagnostic[];
 }

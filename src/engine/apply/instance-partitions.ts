@@ -1,6 +1,6 @@
 /**
- * @module Partitions a resource's instances for scheduling. Depending on the circuit's `rollout` and `order`, a
- * partition holds one host batch, one host, or all instances.
+ * @module Splits a resource's instances into groups that are scheduled together. Depending on the `rollout` and `order`
+ * settings, a group covers one batch of hosts, a single host, or all hosts.
  */
 
 import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
@@ -10,8 +10,8 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 export interface InstancePartition {
   readonly batch: number;
   /**
-   * The host name, if the circuit has `order = "host"`. The empty string is a catch-all for hosts that are not in any
-   * batch.
+   * The host name if hosts proceed independently (`order = "host"`), and undefined otherwise. The empty string stands
+   * for all hosts that are not in a rollout batch.
    */
   readonly host: string | undefined;
 }
@@ -34,24 +34,26 @@ export function getPartition(
   return batch === undefined ? { batch: 0, host: "" } : { batch, host };
 }
 
-/** Returns the name of the task group that creates or updates the instances in a partition. */
+/** Returns the name of the task group that creates or updates a resource on one host or one batch of hosts. */
 export const applyGroupName = (resource: string, partition: InstancePartition): string =>
   `make ${resource} ${formatPartition(partition)}`;
 
 /**
- * Returns the name of the barrier that is reached once a resource has been applied in host batches 0 through `batch`.
- * Dependents wait for this single barrier instead of for each host or batch.
+ * Returns the name of the scheduler barrier that is reached once a resource has been applied in rollout batches 0
+ * through `batch`. Dependents wait for this one barrier instead of waiting for each host separately.
  */
 export const appliedBarrierName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 
-/** Returns the name of the barrier group that completes when a resource has been applied in every host batch. */
+/** Returns the name of the scheduler barrier that is reached once a resource has been applied on all hosts. */
 export const allAppliedBarrierName = (resource: string, fleet: HostSchedule | undefined): string =>
   appliedBarrierName(resource, (fleet?.batches ?? 1) - 1);
 
-/** Returns the name of the barrier group that completes when all deposed objects of a resource have been deleted. */
+/**
+ * Returns the name of the scheduler barrier that is reached once all of a resource's deposed objects have been deleted.
+ */
 export const deposedBarrierName = (resource: string): string => `retired ${resource}`;
 
-/** Returns the name of the task group that deletes the deposed objects in a partition. */
+/** Returns the name of the task group that deletes a resource's deposed objects on one host or one batch of hosts. */
 export const deposedGroupName = (resource: string, partition: InstancePartition): string =>
   `retire ${resource} ${formatPartition(partition)}`;
 

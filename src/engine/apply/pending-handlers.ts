@@ -1,6 +1,7 @@
 /**
- * @module Detects steps that failed while a notified handler had not yet run. For example, a health check that runs
- * before the restart handler fails in every run, until the user adds the handler to its `depends_on`.
+ * @module Detects steps that failed while a notified handler was still waiting to run. For example, a health check that
+ * is ordered before the restart handler will fail on every apply until the user adds the handler to the check's
+ * `depends_on`.
  */
 import { formatModulePath, parseAddress, resourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -12,8 +13,8 @@ import { listCallers } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
 /**
- * Adds the handlers that were notified but had not run to the outcome of an apply. Both the embedded and the external
- * engines use it.
+ * Extends the result of an apply with the handlers that were notified but never ran because a step failed. It is used
+ * by the built-in engine as well as with OpenTofu and Terraform.
  */
 export function withPendingHandlers(
   outcome: ApplyOutcome,

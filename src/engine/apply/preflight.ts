@@ -1,6 +1,6 @@
 /**
- * @module The preflight check (rule P5), which reads each host again before the first change to it. A host that has changed
- * since planning is not modified, because the plan no longer describes the effect of the apply.
+ * @module Checks each host for drift just before the apply first changes it (rule P5). If a host has changed since
+ * planning, it is left alone, because the plan no longer describes what the apply would do.
  */
 
 import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
@@ -16,7 +16,7 @@ import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-/** An instance that failed the preflight check, with the errors to report. */
+/** A resource instance that failed the drift check at the start of the apply, with the errors to report. */
 export interface PreflightFailure {
   readonly instance: PlannedInstance;
   readonly diagnostics: readonly Diagnostic[];
@@ -46,7 +46,10 @@ export async function runPreflightCheck(
   return failures.filter((failure) => failure !== undefined);
 }
 
-/** Reads an instance that exists in the state, using the currently configured login. */
+/**
+ * Refreshes a resource instance from the state, using the SSH connection settings in the current configuration if
+ * available.
+ */
 export function readAgain(instance: PlannedInstance, provider: Provider): Promise<ReadResponse> {
   const { existing, type } = instance;
   const config = unpack(instance.config);
@@ -68,8 +71,8 @@ async function checkStoredObject(
   const { state, diagnostics } = await readAgain(instance, provider);
   if (hasErrors(diagnostics))
     return { instance, diagnostics: withoutSecrets(diagnostics, existing!.object, existing!.marks) };
-  // An unreachable host also passes here, because the provider returns the stored object with a warning. The apply
-  // reports the connection error later.
+  // This check also passes if the host is unreachable, because the provider then returns the prior state with a
+  // warning. The apply reports the connection error later.
   if (valuesEqual(state, existing!.object)) return undefined;
   const differing = findChangesSincePlan(type.schema, {
     prior: getFields(existing!.object)!,
@@ -79,7 +82,10 @@ async function checkStoredObject(
   return differing && { instance, diagnostics: [hostChangedError(subject.address, differing)] };
 }
 
-/** Checks that a create will not overwrite an existing object that the plan did not show. */
+/**
+ * Checks that creating a resource will not overwrite something on the host, such as a file, that appeared or changed
+ * after the plan was created.
+ */
 async function checkForUnplannedObject(
   instance: PlannedInstance,
   provider: Provider,

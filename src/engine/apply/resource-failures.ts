@@ -1,6 +1,6 @@
 /**
- * @module Indexes the failures of one resource for fast lookup. A large fleet may have thousands of failures, and every
- * later instance queries them.
+ * @module Indexes a resource's failed instances for fast lookup. A large fleet can produce thousands of failures, and
+ * they are checked before each dependent instance starts.
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -45,7 +45,7 @@ export class ResourceFailures {
     return this.#byHost.get(host);
   }
 
-  /** Returns a failure whose host is not in `hosts`, or that has no host. */
+  /** Returns a failure that occurred on a host outside `hosts`, or that is not tied to any host. */
   findOutside(hosts: ReadonlySet<string>): InstanceFailureRecord | undefined {
     const search = this.#outside.get(hosts) ?? { checked: 0, failure: undefined };
     this.#outside.set(hosts, search);

@@ -28,9 +28,9 @@ const singleAttempt: RetryPolicy = { count: 1, interval: 0, ignoreErrors: false 
 const retryDefaults = { count: 3, interval: 5000 };
 
 /**
- * Evaluates the retry policy of an instance.
+ * Evaluates the `retries` and `ignore_errors` settings of a resource instance.
  *
- * @param unknown how to treat an unknown value: `error` reports it, and `passed` uses the setting's default
+ * @param unknown how to handle an unknown value: `"error"` reports an error, and `"passed"` falls back to the default
  */
 export function evaluateRetryPolicy(
   { loaded }: Pick<PlannedInstance, "loaded">,

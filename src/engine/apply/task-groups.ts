@@ -42,14 +42,14 @@ const deletedBarrierName = (circuit: string, batch: number): string => `ended ${
 const gateName = (circuit: string, batch: number): string => `open ${circuit} ${batch}`;
 
 /**
- * The name of the barrier that is reached when all deletions have finished. It excludes deletions in multi-batch
- * rollouts, which run batch by batch.
+ * The name of the scheduler barrier that is reached when all deletions have finished. It does not cover rollouts with
+ * several batches of hosts, where each batch runs its own deletions.
  */
 const allDeletedBarrier = "ended";
 
 /**
- * Builds the task groups for deletions, with dependents first. In a rollout, each host batch performs its deletions
- * when it starts, so tasks outside that circuit do not wait for them.
+ * Builds the task groups for deletions, ordered so that dependents are deleted first. In a rollout, each batch of hosts
+ * runs its deletions when its turn comes, and tasks outside the rollout do not wait for them.
  */
 function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const byResource = groupByResource(listEarlyDeletions(work));
@@ -124,8 +124,8 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
 }
 
 /**
- * Builds one barrier per host batch of a resource. A barrier is reached when the resource has been applied in that
- * batch and all earlier ones.
+ * Builds a scheduler barrier for each batch of hosts in a rollout. A barrier is reached once the resource has been
+ * applied to that batch and all earlier batches.
  */
 function buildAppliedBarriers(
   address: string,
@@ -140,7 +140,8 @@ function buildAppliedBarriers(
 }
 
 /**
- * Returns the task groups of a dependency that must finish before this resource starts on a given host or host batch.
+ * Returns the task groups to wait for before a resource can start on a given host or batch of hosts, based on its
+ * dependency `other`.
  */
 function listPrerequisiteGroups(
   work: TaskGraphInput,
@@ -160,7 +161,7 @@ function listPrerequisiteGroups(
   ];
 }
 
-/** Builds the gate groups, which start each host batch after the previous batch has finished. */
+/** Builds the task groups that start each batch of hosts in a rollout once the previous batch has finished. */
 function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphInput): readonly Group[] {
   const members = new Map<string, Set<string>>();
   for (const { name, tasks } of groups) {
@@ -185,7 +186,10 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
   );
 }
 
-/** Returns the name of the task group that starts the next host batch after this instance's batch. */
+/**
+ * Returns the name of the task group that starts the next rollout batch, meaning the batch after the one that contains
+ * this instance's host.
+ */
 function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
   hostSchedules: ReadonlyMap<string, HostSchedule>,

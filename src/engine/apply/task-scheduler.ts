@@ -31,8 +31,8 @@ export function runGroups<T>(
     let first = 0;
 
     /**
-     * Marks groups as finished and releases their dependents. It uses a work list because long chains of empty groups
-     * would overflow the stack.
+     * Marks task groups as finished and unblocks their dependents. It loops instead of recursing, because a long chain
+     * of empty groups would overflow the stack.
      */
     const finish = (...done: TaskGroup<T>[]): void => {
       for (const group of done) {
@@ -77,7 +77,8 @@ export function runGroups<T>(
         else waiters.push(group);
       }
     }
-    // Select the initially ready groups first, because starting an empty group can make other groups ready.
+    // Collect the groups without dependencies before starting any of them. An empty group finishes immediately and
+    // unblocks others, which would otherwise be started twice.
     for (const group of groups.filter(({ name }) => waiting.get(name) === 0)) begin(group);
     fill();
   });

@@ -1,6 +1,6 @@
 /**
- * @module Skips a handler that was planned to run because a step might change, when that step turns out to be
- * unchanged. The handler's instance is restored to the state without running.
+ * @module Skips a handler at apply time if the steps that notify it were expected to change but did not. The handler is
+ * written back to the state without being run.
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -10,8 +10,8 @@ import type { ApplyContext } from "./apply-context.ts";
 import type { FinalPlan } from "./final-plan.ts";
 
 /**
- * Plans a handler again during the apply, and skips it if none of its notifying steps actually changed. This does not
- * apply if its last run failed or its replacement was forced, for example with `-replace`.
+ * Re-plans a handler during the apply, and skips it if none of the steps that notify it actually changed. A handler is
+ * never skipped if its last run failed or the user forced it to run, for example with `-replace`.
  *
  * @returns the response to save for the skipped handler, or undefined if the handler must run
  */

@@ -11,7 +11,8 @@ import { appendFailingHosts, expressionErrorKey } from "./failing-hosts.ts";
 
 interface CollectedDiagnostic {
   /**
-   * The diagnostic of the alphabetically first host. This keeps the output stable, since hosts respond in any order.
+   * The diagnostic from the host whose name sorts first. Choosing by name keeps the output stable, since hosts can
+   * respond in any order.
    */
   diagnostic: Diagnostic;
   readonly otherHosts: Set<string>;
@@ -35,7 +36,7 @@ export class DiagnosticCollector {
   readonly #byLocation = new Map<string, CollectedDiagnostic>();
   readonly #byHost = new Map<string, CollectedDiagnostic>();
   readonly #mistakes = new Map<string, ExpressionError>();
-  /** The hosts for which each block has been evaluated. */
+  /** Maps each configuration block to the names of the hosts that it has been evaluated for. */
   readonly #evaluated = new Map<object, Set<string>>();
   #failed = false;
 
@@ -62,10 +63,10 @@ export class DiagnosticCollector {
   }
 
   /**
-   * Records that a block is being evaluated for a host.
+   * Records that a configuration block is being evaluated for a host.
    *
-   * @returns a callback for errors in the block's expressions. Each error is reported once and lists the affected
-   *   hosts, unless it is identical on all hosts.
+   * @returns a callback for reporting errors in the block's expressions. Each error is reported once, with a list of
+   *   the affected hosts. The list is omitted if all hosts have the same error.
    */
   evaluating(block: object, host: string): DiagnosticCallback {
     const evaluated = this.#evaluated.get(block) ?? new Set<string>();
@@ -130,8 +131,8 @@ function addAffectedHost(found: CollectedDiagnostic, diagnostic: Diagnostic): vo
 }
 
 /**
- * Returns the key for detecting duplicates at one location. If the diagnostic has no source range, its instance serves
- * as the location.
+ * Returns the key that identifies duplicate diagnostics at the same location. The location is the source range or, if
+ * that is missing, the resource address, host and attribute.
  */
 function locationKey({ severity, summary, detail, range, attribute, address, host }: Diagnostic): string {
   const location =
@@ -142,8 +143,8 @@ function locationKey({ severity, summary, detail, range, attribute, address, hos
 }
 
 /**
- * Returns the key for deduplicating diagnostics per host. Diagnostics without a host, and those about a specific
- * attribute, have no such key.
+ * Returns the key that identifies duplicate diagnostics on the same host. Returns undefined if the diagnostic is not
+ * tied to a host or concerns a specific attribute.
  */
 const hostKey = ({ severity, summary, detail, attribute, host }: Diagnostic): string | undefined =>
   host === undefined || attribute !== undefined

@@ -54,7 +54,8 @@ export function addFailingHosts(
     };
     return evaluate(forEach, { ...scope, resolve }).diagnostics.map(expressionErrorKey);
   };
-  // This first evaluation uses an empty host map. Its only purpose is to capture the real hosts in `hosts`.
+  // Evaluate once with an empty host map and discard the result. As a side effect, this stores the real host map in
+  // `hosts`.
   errorKeysForHosts(objectValue({}));
   const hostResults = [...hosts].map((host) => ({
     name: host[0],

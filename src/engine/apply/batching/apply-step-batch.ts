@@ -1,6 +1,6 @@
 /**
- * @module Applies a step batch on one host, sending as many instances together as the provider accepts. Each instance
- * is still journaled, saved and reported individually.
+ * @module Applies several adjacent steps on one host in as few requests as possible. Each resource instance still gets
+ * its own crash recovery journal entry, state update and progress events.
  */
 import type { StepBatchListener } from "../../../core/index.ts";
 import { internalErrorDiagnostic } from "../../../diagnostics/internal-error.ts";
@@ -23,8 +23,8 @@ import { type FinalPlan, reuseOriginalPlan } from "../final-plan.ts";
  */
 const maxBatchSize = 32;
 /**
- * The minimum number of instances to offer to the provider at once. The number shrinks to this floor if batching keeps
- * failing.
+ * The lower bound on how many resource instances are prepared for one batched request. The batch size shrinks towards
+ * this value while the provider keeps declining to batch them.
  */
 const minReadAhead = 4;
 
@@ -46,7 +46,8 @@ export async function applyStepBatch(
       takeUnblocked(context, instances.slice(next, next + ahead)),
     );
     for (const instance of left) await applyAlone(instance);
-    // Instances that cannot be batched, such as large files, still run concurrently with other instances of their step.
+    // If nothing could be batched (large files, for example), apply several instances of the same step concurrently
+    // instead.
     const { resource } = instances[next]!;
     const alone =
       sent > 0 ? [] : instances.slice(next, next + share).filter((one) => one.resource === resource);
@@ -76,10 +77,11 @@ function takeUnblocked(
 }
 
 /**
- * Offers instances to the provider as one batch.
+ * Passes resource instances to the provider to be applied in a single request. The provider may accept only the first
+ * few.
  *
- * @returns `sent`, the number of leading instances that the provider accepted, and `left`, the accepted instances that
- *   never started on the host
+ * @returns `sent`, the number of instances that were accepted, and `left`, the accepted instances that never started on
+ *   the host
  */
 async function sendBatch(context: ApplyContext, instances: readonly PlannedInstance[]) {
   const left: PlannedInstance[] = [];
@@ -96,8 +98,8 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
       withdrawals[i]!();
       left.push(instance);
     } else {
-      // Only the first instance's start event was emitted up front. For the others, emit it now that the response shows
-      // they ran.
+      // Only the first instance in the batch had its `apply_start` event emitted before the request. For the others,
+      // emit it now that the response confirms that they ran.
       const instanceApply = { instance, self: resolveCurrentSelf(context, instance), plan: plans[i]! };
       handleApplyResponse(
         context,

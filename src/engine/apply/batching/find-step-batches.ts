@@ -12,22 +12,24 @@ import type { StepBatchTask, TaskGraphInput } from "../apply-task.ts";
 
 interface StepBatch {
   readonly family: string;
-  /** The address of the first resource in the step batch. */
+  /** The address of the first resource in this group of batched steps. */
   readonly head: string;
-  /** The addresses of the resources in the step batch, and of all resources that finish before the batch starts. */
+  /**
+   * The addresses of the batched resources, plus all resources that are guaranteed to finish before the batch starts.
+   */
   readonly covered: Set<string>;
-  /** The addresses of the resources in the step batch that have planned changes. */
+  /** The addresses of the batched resources that have planned changes. */
   readonly changing: Set<string>;
-  /** The host of each changing instance, keyed by instance address. */
+  /** The host name of each resource instance with planned changes, keyed by instance address. */
   readonly hosts: Map<string, string | undefined>;
 }
 
 /**
- * Finds the step batches in a plan.
+ * Finds runs of adjacent steps in a plan that can be sent to a host as one batch.
  *
  * @param withWork the instances with planned changes, keyed by resource address
- * @returns a map from the first resource of each step batch to all of the batch's instances in order. The batch's other
- *   resources map to empty lists.
+ * @returns a map from the address of each batch's first resource to all instances in the batch, in order. The other
+ *   resources in a batch map to empty lists.
  */
 export function findStepBatches(
   work: TaskGraphInput,
@@ -65,7 +67,7 @@ export function findStepBatches(
   return found;
 }
 
-/** Splits the instances of a step batch into one task per host. */
+/** Splits a group of batched steps into one task per host. */
 export function createStepBatchTasks(all: readonly PlannedInstance[]): readonly StepBatchTask[] {
   const byHost = [...groupBy(all, ({ subject }) => subject.host).values()];
   return byHost.map((instances) => ({
@@ -85,9 +87,8 @@ const startStepBatch = (family: string, { resource, allPredecessors }: LoadedRes
 });
 
 /**
- * Returns a resource's step family, which identifies the steps that it can be batched with. Returns undefined if it
- * cannot be batched, because its instances have different families or the engine must evaluate something before the
- * next step.
+ * Returns a resource's batching key. Adjacent steps with the same key can be sent to a host together. Returns undefined
+ * if the resource cannot be batched, for example because it has retries, postconditions or unknown values.
  */
 function getStepFamily(
   { stepBatches }: TaskGraphInput,
@@ -106,8 +107,8 @@ function getStepFamily(
 }
 
 /**
- * Checks whether a resource can be appended to a batch of steps. It cannot if it has a dependency that the batch lacks,
- * or if it uses a value that the batch changes on another host.
+ * Checks whether a resource can be added to a batch of steps. It must not depend on anything that may still be running
+ * outside the batch, or use a value that the batch changes on another host.
  */
 function canJoinStepBatch(
   { head, covered, changing, hosts }: StepBatch,

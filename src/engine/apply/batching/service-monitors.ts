@@ -1,7 +1,7 @@
 /**
  * @module Tracks handlers that are still monitoring a service, for example to confirm that it stays up after a restart.
- * The circuit's next handler of the same type may start in the meantime, so the monitoring periods overlap. All other
- * dependent tasks wait for the result.
+ * To save time, the next handler may start in the meantime if it has the same resource type. All other dependent tasks
+ * wait until monitoring ends.
  */
 
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
@@ -10,10 +10,11 @@ import type { ApplyTask } from "../apply-task.ts";
 
 export interface ServiceMonitorTracker {
   /**
-   * Runs a task after the service watches that it depends on have finished.
+   * Runs a task once the handlers that it depends on have finished monitoring their services.
    *
-   * @param runTask runs the task and never rejects. It receives `onWatching` if the next handler may start early.
-   * @returns a promise that resolves when the task has finished or is only monitoring its service
+   * @param runTask runs the task and never rejects. If the next handler may start early, it is passed an `onWatching`
+   *   callback to call when monitoring begins.
+   * @returns a promise that resolves when the task has finished, or when only the monitoring remains
    */
   runAfterWatches(work: ApplyTask, runTask: (onWatching?: () => void) => Promise<void>): Promise<void>;
   /** Resolves when all handlers have finished monitoring their services. */
@@ -56,7 +57,10 @@ function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
   );
 }
 
-/** Returns each handler whose successor on the same host is a handler of the same resource type. */
+/**
+ * Returns the handlers that are directly followed, on the same host, by another handler of the same resource type. That
+ * next handler can start while the first is still monitoring its service.
+ */
 function findFollowedHandlers({
   others,
   hostSchedules,

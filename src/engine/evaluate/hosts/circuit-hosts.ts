@@ -1,4 +1,7 @@
-/** @module Validates the `hosts` argument of each circuit before any step uses it. */
+/**
+ * @module Validates the `hosts` argument of each `circuit` block, which defines the hosts that the block's steps run
+ * on.
+ */
 import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -15,7 +18,8 @@ import { anyTypeConstraint } from "../variables/type-constraint.ts";
 import { checkHosts, type HostValidationResult } from "./host-values.ts";
 
 /**
- * Reports invalid host definitions in all circuits. Values that depend on resources are still unknown and are skipped.
+ * Reports invalid host definitions in the `hosts` argument of every `circuit` block. Values that depend on resources
+ * are skipped, because they are still unknown.
  */
 export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
@@ -25,7 +29,8 @@ export function checkCircuitHosts(
 ): void {
   const check = createHostsChecker(evalContext, schema);
   for (const module of modules) {
-    // Evaluation errors are omitted here because they are reported when a step needs the hosts.
+    // Errors from evaluating the `hosts` expression are not reported here. They are reported later, when a step uses
+    // it.
     for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
   }
 }
@@ -36,7 +41,10 @@ export function checkCircuitHosts(
  */
 export type InvalidHostOverrides = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
 
-/** Reports all host errors, and returns replacement values in which the invalid hosts and settings are unknown. */
+/**
+ * Reports all errors in the host definitions. Returns copies of the affected host maps with the invalid parts replaced
+ * by unknown values, so that validation can continue.
+ */
 export function findUsableHosts(
   modules: readonly ModuleInstance[],
   evalContext: EvaluationContext,
@@ -67,7 +75,8 @@ type HostsChecker = (
 ) => HostValidationResult & { readonly scope: Scope };
 
 function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsChecker {
-  // Use a throwaway cache. All resources are still unknown here, so these results must not leak into planning.
+  // Use a separate cache for evaluated values. All resources are still unknown here, so these values must not be reused
+  // during planning.
   const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
     createScopeFactory({ ...evalContext, ...changed, fixed: new Map() }, unknownResources, () => undefined);
   const scopes = createScopes({});

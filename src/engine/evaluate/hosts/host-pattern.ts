@@ -40,8 +40,8 @@ const hasNumberRange = (pattern: string): boolean =>
   /\[(?:!?\w*:[\w:]*|!?\d{2,}-\d+|!?\d-\d{2,})\]/.test(pattern);
 
 /**
- * Returns a hint that explains why a numeric range matches no host, or an empty string if the pattern has no such
- * range.
+ * Returns a hint for a host pattern with an unsupported numeric range, such as `web[10-12]`. Returns an empty string
+ * for any other pattern.
  */
 export const numberRangeHint = (pattern: string): string =>
   hasNumberRange(pattern)

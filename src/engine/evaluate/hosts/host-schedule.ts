@@ -1,4 +1,7 @@
-/** @module Evaluates `order`, `on_failure` and `rollout`, which control how a circuit is applied across its hosts. */
+/**
+ * @module Evaluates the `order`, `on_failure` and `rollout` settings, which control how steps are rolled out across
+ * hosts.
+ */
 import type { Circuit } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -16,7 +19,10 @@ import { matchesHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 import { checkHostPattern } from "./unknown-host.ts";
 
-/** The host batches of one circuit, together with its execution order and failure policy. */
+/**
+ * Describes how a `circuit` block's steps are rolled out: the batches of hosts, the execution order and the failure
+ * policy.
+ */
 export interface HostSchedule {
   readonly circuit: string;
   readonly order: Circuit["order"];
@@ -26,24 +32,27 @@ export interface HostSchedule {
    * batch 0.
    */
   readonly batchOf: ReadonlyMap<string, number>;
-  /** The number of host batches, which is at least 1. */
+  /** The number of batches that the hosts are split into for the rollout. It is always at least 1. */
   readonly batches: number;
-  /** The number of hosts that may fail. If more hosts fail, no further batch starts. */
+  /** The number of hosts that may fail. If more than this fail, the rollout stops before the next batch. */
   readonly maxFailures: number;
   /** The pause between host batches, in milliseconds. */
   readonly pause: number;
 }
 
-/** The hosts from which the batches of a circuit are computed. */
+/** The host lists needed to split a rollout into batches. */
 export interface HostScheduleInput {
-  /** The circuit's hosts that appear in the plan, including hosts that were removed from the configuration. */
+  /**
+   * The names of the hosts that appear in the plan for this `circuit` block, including hosts that were removed from the
+   * configuration.
+   */
   readonly planned: readonly string[];
   /** The hosts that have planned changes. */
   readonly changing: readonly string[];
   readonly inventory: Inventory;
 }
 
-/** Validates a circuit's `rollout` block before planning. Settings whose values are still unknown are skipped. */
+/** Validates a `rollout` block before planning. Settings whose values are still unknown are skipped. */
 export function checkRollout(
   circuit: Circuit,
   all: Inventory,
@@ -63,8 +72,8 @@ export function checkRollout(
 }
 
 /**
- * Evaluates a circuit's rollout settings and assigns its changing hosts to batches. Invalid settings are reported to
- * `problems`.
+ * Evaluates the `rollout` settings and splits the hosts that have planned changes into batches. Invalid settings are
+ * reported to `problems`.
  */
 export function evaluateHostSchedule(
   circuit: Circuit,
@@ -75,7 +84,7 @@ export function evaluateHostSchedule(
   const { rollout } = circuit;
   const common = { circuit: circuit.name, order: circuit.order, onFailure: circuit.onFailure };
   const inventory = hosts.inventory.of(circuit.name);
-  // Percentages refer to all hosts of the circuit, even if only a few of them are selected.
+  // Percentages such as `batch = "25%"` are based on the full `hosts` list, even if `-limit` selects only a few hosts.
   const all = [...new Set([...inventory.hosts, ...hosts.planned])];
   const reader = new RolloutSettingReader(scope, all.length, problems);
   const first = reader.patterns(rollout?.first);
@@ -103,7 +112,9 @@ const checkFirstPatterns = (
     .flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? [])
     .map((problem) => ({ ...problem, range: rollout!.first! }));
 
-/** Converts host schedules to the `rollouts` field of a plan. Circuits with a single batch are omitted. */
+/**
+ * Builds the plan's `rollouts` field, which lists the hosts in each batch. Rollouts with only one batch are omitted.
+ */
 export function toPlanRollouts(hostSchedules: Iterable<HostSchedule>): Pick<Plan, "rollouts"> {
   const rollouts = [...hostSchedules]
     .filter(({ batches }) => batches > 1)
@@ -130,8 +141,8 @@ function sortInRolloutOrder(
 }
 
 /**
- * Assigns a batch number to each host. The last size applies to all remaining batches. If `sizes` is empty, all hosts
- * form one batch.
+ * Assigns each host to a rollout batch. The last entry in `sizes` is reused for all remaining batches. If `sizes` is
+ * empty, all hosts form one batch.
  */
 function assignBatches(hosts: readonly string[], sizes: readonly number[]): ReadonlyMap<string, number> {
   const batchOf = new Map<string, number>();
@@ -166,7 +177,7 @@ class RolloutSettingReader {
     this.#problems = problems;
   }
 
-  /** Evaluates `batch`, which is either one batch size or a list of sizes. */
+  /** Evaluates the `rollout.batch` setting, which is either a single batch size or a list of sizes. */
   sizes(expression: Expression | undefined): readonly number[] {
     if (expression === undefined) return [1];
     const value = this.#evaluate(expression);
@@ -222,7 +233,10 @@ class RolloutSettingReader {
     return undefined;
   }
 
-  /** Converts a number of hosts, or a percentage of the circuit's hosts, to a count that is no lower than `least`. */
+  /**
+   * Converts a number or a percentage such as `"25%"` to a host count. Percentages are rounded down, but never below
+   * `least`.
+   */
   #toHostCount({ data }: Value, expression: Expression, least: number): number {
     const share = typeof data === "string" ? /^(\d+(?:\.\d+)?)%$/.exec(data) : null;
     if (share !== null && Number(share[1]) <= 100)

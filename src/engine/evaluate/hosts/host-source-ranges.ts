@@ -1,21 +1,24 @@
 /**
- * @module Finds the source range of a host definition, either in a circuit's `hosts` argument or in a local value that
- * it refers to.
+ * @module Finds where a host is defined in the configuration, so that errors can point to it. The definition is either
+ * in a `hosts` argument or in a local value that the argument refers to.
  */
 
 import { literalKey, type NamedExpression } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/syntax-tree.ts";
 
-/** Looks up the source ranges of the hosts of one circuit. */
+/** Looks up where each host in a `hosts` argument is defined in the source, for use in error messages. */
 export interface HostSourceRanges {
-  /** Returns the range of the host's name, or of the whole `hosts` expression if the name is not a literal key. */
+  /**
+   * Returns the source location of the host's name, or of the whole `hosts` expression if the name is not a literal
+   * key.
+   */
   name(host: string): SourceRange;
-  /** Returns the range of the host's value. */
+  /** Returns the source location of the host's definition, which is its value in the `hosts` map. */
   value(host: string): SourceRange;
-  /** Returns the range of the name of a host setting. */
+  /** Returns the source location of a setting's name within a host definition. */
   settingName(host: string, setting: string): SourceRange;
-  /** Returns the range of the value of a host setting. */
+  /** Returns the source location of a setting's value within a host definition. */
   setting(host: string, setting: string): SourceRange;
 }
 
@@ -24,7 +27,10 @@ const maxLocalChainLength = 200;
 
 type ObjectExpressionItem = ObjectExpression["items"][number];
 
-/** Creates the range lookup for a `hosts` expression. It follows local values and calls of `merge` and `tomap`. */
+/**
+ * Creates an object that finds the source location of each host in a `hosts` expression. It follows references to local
+ * values and looks inside `merge` and `tomap` calls.
+ */
 export function createHostRanges(
   hosts: Expression,
   locals: ReadonlyMap<string, NamedExpression>,
