@@ -1,6 +1,6 @@
 /**
- * @module The model of a compiled configuration directory: its resources and the values that they refer to, as syntax
- * trees. The emitters print the model, and the embedded engine evaluates it.
+ * @module The data model of a compiled configuration directory. It holds resources, variables and other blocks as
+ * syntax trees, which are either written to OpenTofu files or evaluated by the embedded engine.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
@@ -15,7 +15,7 @@ export interface Configuration {
   /** The directory as the user specified it. For the root module, this is the value of `path.module`. */
   readonly directory: string;
   readonly files: readonly SourceFile[];
-  /** The parsed source files. The emitters copy the blocks that need no compilation from them. */
+  /** The parsed source files. Blocks that do not need compiling are copied from them into the generated files. */
   readonly sources: readonly ParsedFile[];
   readonly circuits: readonly Circuit[];
   /**
@@ -25,9 +25,12 @@ export interface Configuration {
   readonly variables: ReadonlyMap<string, VariableBlock>;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly outputs: ReadonlyMap<string, OutputBlock>;
-  /** The module calls, keyed by name. A module in a circuit is keyed by its compiled name, such as `web__nginx`. */
+  /**
+   * The module calls, keyed by name. A call inside a `circuit` block is keyed by its prefixed name, such as
+   * `web__nginx`.
+   */
   readonly modules: ReadonlyMap<string, ModuleCall>;
-  /** The moves from top-level `moved` blocks and from `moved` blocks in circuits. */
+  /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];
   readonly imports: readonly ImportBlock[];
@@ -35,9 +38,12 @@ export interface Configuration {
   readonly analyzers: readonly AnalyzerBlock[];
   /** The backend that stores the state. If it is absent, the state is stored in a local file. */
   readonly backend?: BackendBlock | undefined;
-  /** The `provider "conn3x"` blocks, including the login secrets that circuits add to them. */
+  /** The `provider "conn3x"` blocks, including the SSH secrets that the compiler has moved into them. */
   readonly providers: readonly Block[];
-  /** The login secrets that circuits add to the provider configuration, keyed by entry names such as `CIRCUIT/HOST`. */
+  /**
+   * The SSH secrets that the compiler moves into the provider configuration. It evaluates to a map with keys such as
+   * `web/web1`.
+   */
   readonly circuitLogins?: Expression | undefined;
   /** The blocks that the embedded engine does not support, each with the reason. They require `-engine=tofu`. */
   readonly unsupportedBlocks: readonly { readonly block: Block; readonly reason: string }[];
@@ -46,19 +52,24 @@ export interface Configuration {
   readonly incomplete: boolean;
   /** The ranges that could not be parsed, including those in child modules. Cascading errors in them are suppressed. */
   readonly gaps?: readonly SourceRange[];
-  /** The declarations that were skipped because of errors that are already reported. Absent if nothing was skipped. */
+  /** The declarations that were skipped because they contain errors. Absent if nothing was skipped. */
   readonly skipped?: SkippedDeclarations;
 }
 
 /** The declarations that were skipped because of errors. References to them are not reported as undeclared. */
 export interface SkippedDeclarations {
-  /** The categories of the blocks that were skipped before their names could be read. */
+  /**
+   * The categories, such as `variable`, in which a block was skipped because of an error before its name could be read.
+   */
   readonly blocks: ReadonlySet<SkippedBlockCategory>;
   /** The names (without the type) of the resources that are missing or incomplete because their blocks have errors. */
   readonly members: ReadonlySet<string>;
 }
 
-/** The category of a skipped block. `anything` means that even the block type is unknown. */
+/**
+ * The category of a block that was skipped because of an error. `anything` means that even the block type could not be
+ * read.
+ */
 export type SkippedBlockCategory = "variable" | "local" | "module" | "resource" | "anything";
 
 export interface ParsedFile {
@@ -71,12 +82,9 @@ export interface ParsedFile {
 export interface Circuit extends AnalyzerAnnotations {
   readonly name: string;
   readonly range: SourceRange;
-  /**
-   * The `hosts` expression as written, with addresses or host objects. A generated local value holds the normalised
-   * form.
-   */
+  /** The `hosts` argument as the user wrote it, in which each host is either an address or an object. */
   readonly hosts: Expression;
-  /** Whether the circuit has no `hosts` argument and runs on the hosts of the circuit that calls it as a module. */
+  /** Whether this `circuit` block omits `hosts` because it is called as a module and runs on its caller's hosts. */
   readonly isCalled: boolean;
   /** The addresses of the steps, modules and handlers in execution order, such as `conn3x_file.web__config`. */
   readonly sequence: readonly string[];
@@ -88,7 +96,7 @@ export interface Circuit extends AnalyzerAnnotations {
    * used.
    */
   readonly facts: string | undefined;
-  /** The moves declared in this circuit. {@link Configuration.moved} includes them as well. */
+  /** The `moved` blocks declared inside this `circuit` block. They also appear in {@link Configuration.moved}. */
   readonly moved: readonly MovedBlock[];
   readonly rollout: Rollout | undefined;
   /**
@@ -97,17 +105,22 @@ export interface Circuit extends AnalyzerAnnotations {
    */
   readonly order: "step" | "host";
   /**
-   * The scope of a failure: `host` (the default) skips the remaining steps on the failed host, and `stop` stops the
-   * run.
+   * The effect of a failed step. `host` (the default) skips the remaining steps on that host only, and `stop` stops the
+   * whole run.
    */
   readonly onFailure: "host" | "stop";
-  /** Whether to fail or to drop the resources from the state when a host is removed from `hosts` and is unreachable. */
+  /**
+   * The behaviour when a host has been removed from `hosts` and is unreachable. `fail` reports an error, and `forget`
+   * removes its resources from the state.
+   */
   readonly onHostGone: "fail" | "forget";
   /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */
   readonly skipsUnreachable?: boolean;
 }
 
-/** The settings of a `rollout` block, which applies a circuit in host batches. */
+/**
+ * The settings of a `rollout` block, which applies changes to one batch of hosts at a time, like Ansible's `serial`.
+ */
 export interface Rollout {
   /** The batch size: a number of hosts, a percentage (`"25%"`), or a list with one such value for each batch. */
   readonly batch: Expression | undefined;
@@ -119,10 +132,10 @@ export interface Rollout {
   readonly first?: Expression | undefined;
 }
 
-/** A step or handler of a compiled circuit. */
+/** A step or handler, with the address of the resource that it compiles to. */
 export interface CompiledStepOrHandler {
   readonly name: string;
-  /** The name of the kind, such as `file` for a step or `service` for a handler. */
+  /** The type of the nested block that defines the work, such as `file` in a step or `service` in a handler. */
   readonly kind: string;
   /** The address of the compiled resource, such as `conn3x_file.web__config`. */
   readonly resource: string;
@@ -180,9 +193,12 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly ownKeys: boolean;
   /** The keys of the step's `for_each`, if they are all literals. */
   readonly literalKeys?: readonly string[] | undefined;
-  /** Whether the step runs only on the first host of the circuit. */
+  /** Whether the step sets `run_once`, so that it runs only on the first host. */
   readonly runOnce?: boolean;
-  /** The host that the step is delegated to: the name of a host in the circuit, or an object with login settings. */
+  /**
+   * The host that the step is delegated to, like Ansible's `delegate_to`. It is either a name from `hosts` or an object
+   * with SSH settings.
+   */
   readonly runOn?: Expression | undefined;
   readonly retries?: RetrySettings | undefined;
   /**
@@ -215,27 +231,27 @@ export interface ModuleCall {
   readonly dependsOn: readonly string[];
   /** The source range of each `depends_on` entry that the user wrote, keyed by address. */
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
-  /** The block in a circuit that this call was compiled from. Absent for a module call outside a circuit. */
+  /** The original `module` block, if the call is nested in a `circuit` block. Absent for a top-level module call. */
   readonly member?: ModuleCallOrigin;
   readonly range: SourceRange;
 }
 
-/** The `module` block in a circuit that a call was compiled from. */
+/** Describes a `module` block that is nested in a `circuit` block, as the user wrote it. */
 export interface ModuleCallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
   readonly circuit: string;
-  /** The module name as written in the circuit, such as `nginx`. */
+  /** The label of the `module` block, such as `nginx`, without the prefix that the compiler adds. */
   readonly name: string;
   /** The range of the `when` expression, or undefined if the block has no `when` argument. */
   readonly when: SourceRange | undefined;
   /**
-   * The name of the module's circuit that the call runs. Undefined if the module is remote and the call selects no
-   * circuit.
+   * The name of the `circuit` block to run inside the called module. Undefined if the module is remote and the call
+   * does not specify a name.
    */
   readonly called: string | undefined;
-  /** Whether the module runs only on the first host of the calling circuit. */
+  /** Whether the module call sets `run_once`, so that it runs only on the first host. */
   readonly runOnce: boolean;
   readonly tags: readonly string[];
-  /** The source range of each login setting of the calling circuit, keyed by setting name. */
+  /** The source location of each SSH setting that the module inherits from its caller, keyed by setting name. */
   readonly login: ReadonlyMap<string, SourceRange>;
   /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];
@@ -264,13 +280,16 @@ export interface MovedBlock {
 
 export interface RemovedBlock {
   readonly from: ResourceOrModuleAddress;
-  /** Whether the objects are destroyed on their hosts. If false, they are only removed from the state. */
+  /**
+   * Whether the managed files, packages and other objects are deleted from their hosts. If false, they are only removed
+   * from the state.
+   */
   readonly destroy: boolean;
   readonly range: SourceRange;
 }
 
 export interface ImportBlock {
-  /** The target address. Its last key may be any expression. */
+  /** The address of the resource instance to import into. Its instance key may be any expression. */
   readonly to: Expression;
   readonly id: Expression;
   readonly forEach: Expression | undefined;

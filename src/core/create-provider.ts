@@ -1,4 +1,4 @@
-/** @module Creates the provider that the embedded engine and external engines call. */
+/** @module Creates the Conn3x provider, which serves the embedded engine as well as OpenTofu and Terraform. */
 
 import { setMaxListeners } from "node:events";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
@@ -39,8 +39,8 @@ import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";
 
 /**
- * Creates the provider schema. The resource schemas are collected on first use, and again after a kind is added or
- * removed.
+ * Creates the provider schema. The resource schemas are collected on first use, and again whenever a resource type is
+ * added or removed.
  */
 function createProviderSchema(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
   let resources = new Map<string, ResourceSchema>();
@@ -57,18 +57,24 @@ function createProviderSchema(kinds: ReadonlyMap<string, Kind>): ProviderSchema 
   };
 }
 
-/** The provider schema for all registered kinds, including the kinds of plug-ins. */
+/** The provider schema for all registered resource types, including the types that plug-ins add. */
 export const providerSchema = createProviderSchema(registeredKinds);
 
 export interface ProviderOptions {
   readonly sessions: SessionPool;
-  /** The function that generates revisions. Only tests replace it. */
+  /**
+   * Generates values for the `revision` attribute, which triggers handlers when it changes. Only tests override this
+   * function.
+   */
   readonly createRevision?: () => string;
-  /** The available kinds, keyed by resource type. Defaults to all registered kinds. */
+  /** The resource type implementations, keyed by type name such as `conn3x_file`. Defaults to all registered types. */
   readonly kinds?: ReadonlyMap<string, Kind>;
-  /** The changes that an earlier provider has planned in the same run. Empty by default. */
+  /** The changes that were planned by a previous provider instance in the same run. Empty by default. */
   readonly plannedChanges?: PlannedChanges;
-  /** Errors from loading the schema, such as a broken plug-in. If there are any, schema requests fail with them. */
+  /**
+   * Errors that occurred while loading resource types, for example from a broken plug-in. Schema requests fail with
+   * these errors.
+   */
   readonly problems?: readonly Diagnostic[];
   /** Set if the engine does not report which values are sensitive. Every setting is then scanned for known secrets. */
   readonly lacksSensitivePaths?: boolean;

@@ -1,9 +1,7 @@
 /**
- * @module Moves a circuit's login secrets out of its resources, whose settings are stored in the state, and into the
- * provider configuration, which is not stored.
- *
- * A module cannot configure the provider. It therefore uses the entries of the calling circuit and cannot define its
- * own secrets.
+ * @module Moves SSH secrets, such as passwords, from the generated resources to the provider configuration, so that
+ * they are not stored in the state.
+ * A child module cannot configure the provider, so it inherits its caller's SSH secrets and cannot define its own.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -44,14 +42,14 @@ import {
 
 type StepOrHandler = StepDeclaration | HandlerDeclaration;
 
-/** The `circuit_logins` entries that hold the login secrets of one circuit. */
+/** The SSH secrets of one `circuit` block, as entries for the provider's `circuit_logins` map. */
 export interface CircuitSecrets {
-  /** Expressions that each evaluate to a map of `circuit_logins` entries. */
+  /** Expressions for the provider's `circuit_logins` setting. Each evaluates to a map of SSH secrets by entry name. */
   readonly entries: readonly Expression[];
   /**
-   * Builds the name of the entry that holds a login's secrets. Returns undefined if the login has no secrets.
-   *
-   * @param member the step or handler, or undefined for the circuit's own login, which facts and modules use
+   * Builds the key under which a connection's SSH secrets are stored in the provider's `circuit_logins` map. Returns
+   * undefined if the connection does not use secrets.
+   * @param member the step or handler that connects, or undefined for fact gathering and module calls
    */
   entry(
     member: StepOrHandler | undefined,
@@ -60,8 +58,8 @@ export interface CircuitSecrets {
     build: SyntaxNodeBuilder,
   ): Expression | undefined;
   /**
-   * Builds the name of the `circuit_logins` entry for a `run_on` target outside the circuit. Such a target must not
-   * receive the secrets of an individual host.
+   * Builds the key of the SSH secrets that all hosts share. It is used when `run_on` delegates a step to a machine
+   * outside the `hosts` list, which must not receive another host's secrets.
    */
   sharedEntry(
     sources: SshSettingSources,
@@ -79,7 +77,8 @@ export interface LoginSecretsContext {
 }
 
 /**
- * Determines which `circuit_logins` entries a circuit needs, and reports secrets that cannot be moved to the provider.
+ * Collects the SSH secrets of a `circuit` block for the provider's `circuit_logins` map, and reports any secret that
+ * cannot be moved there.
  */
 export function planSecrets(context: LoginSecretsContext): CircuitSecrets {
   const { circuit, isModule } = context;
@@ -121,8 +120,7 @@ export function planSecrets(context: LoginSecretsContext): CircuitSecrets {
 }
 
 /**
- * Builds the name of the `circuit_logins` entry that a module uses, which is inherited from the calling circuit.
- *
+ * Builds the key that a child module uses to look up its caller's SSH secrets in the provider's `circuit_logins` map.
  * A module must not set its own SSH secrets, but `ssh = var.login` cannot be checked at compile time. If that value
  * contains a secret, the expression evaluates to a marker that the provider rejects.
  */
@@ -157,8 +155,8 @@ const formatMemberKey = (member: StepOrHandler): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
 
 /**
- * Checks whether a step with `run_on` needs its own `circuit_logins` entry. It does if the circuit or the `run_on`
- * target may have SSH secrets.
+ * Checks whether a step that is delegated with `run_on` needs a separate set of SSH secrets in the provider
+ * configuration. This is the case if the enclosing `circuit` block or the target host may define secrets.
  */
 function needsRunOnEntry(
   member: StepOrHandler,
@@ -177,7 +175,10 @@ function needsRunOnEntry(
   );
 }
 
-/** Checks whether login settings may contain a secret. An object with unknown attributes is assumed to contain one. */
+/**
+ * Checks whether SSH settings may contain a secret such as a password. Returns true for an object whose attributes are
+ * not known at compile time.
+ */
 const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
   ssh?.form === "object"
     ? [...secretSettings, "bastion"].some((name) => ssh.attributes?.has(name) ?? true)
@@ -202,7 +203,7 @@ const findSecretExpressions = (ssh: SshDeclaration | undefined): readonly Expres
         ...findJumpHostSecrets(ssh.settings.get("bastion")),
       ];
 
-/** Checks whether the secrets of a login may differ between hosts, because they refer to `host` or `each`. */
+/** Checks whether SSH secrets may differ between hosts because their expressions refer to `host` or `each`. */
 function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
   const expressions = ssh?.form === "object" ? [ssh.object] : findSecretExpressions(ssh);
   let found = false;
@@ -215,7 +216,10 @@ function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
   return found;
 }
 
-/** Builds the entry that all hosts of a circuit share, such as `{ web = { password = … } }`. */
+/**
+ * Builds the provider's `circuit_logins` entry for SSH secrets that all hosts share, such as
+ * `{ web = { password = … } }`.
+ */
 function buildCircuitEntry({ circuit, report }: LoginSecretsContext): Expression {
   const build = buildAt(circuit.ssh!.range);
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
@@ -246,8 +250,8 @@ function buildMemberEntry(
 }
 
 /**
- * Builds one `circuit_logins` entry per host. Entries are named `CIRCUIT/HOST`, with an extra segment if they belong to
- * a step or handler.
+ * Builds a map with the SSH secrets of each host, for the provider's `circuit_logins` setting. Keys look like
+ * `web/web1`, with an extra segment if the secrets are specific to a step or handler.
  */
 function buildHostEntries(
   { circuit, hosts, report }: LoginSecretsContext,

@@ -9,7 +9,7 @@ export interface ValueShape {
   readonly attributes: ReadonlySet<string>;
 }
 
-/** Returns the union of several shapes, or undefined if any of them is unknown. */
+/** Combines the possible forms (string or object) of several values. Returns undefined if any of them is unknown. */
 export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueShape | undefined {
   const known = shapes.filter((shape) => shape !== undefined);
   if (known.length < shapes.length) return undefined;
@@ -19,7 +19,10 @@ export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueS
   };
 }
 
-/** Returns the shape of the type `string` or `object({ … })`, or undefined for any other type. */
+/**
+ * Determines whether a type constraint describes a string or an object, and which attributes the object has. Returns
+ * undefined for any other type.
+ */
 export function shapeFromType(type: Expression): ValueShape | undefined {
   if (type.kind === "variable") {
     return type.name === "string" ? { mayBeString: true, attributes: new Set() } : undefined;
@@ -31,7 +34,10 @@ export function shapeFromType(type: Expression): ValueShape | undefined {
   return names && { mayBeString: false, attributes: new Set(names.map(([name]) => name)) };
 }
 
-/** Returns the shape of the elements of the type `map(…)` or `object({ … })`, or undefined for any other type. */
+/**
+ * Determines whether the elements of a `map(…)` or `object({ … })` type are strings or objects. Returns undefined for
+ * any other type.
+ */
 export function elementShapeFromType(type: Expression): ValueShape | undefined {
   if (type.kind !== "call") return undefined;
   const [inner] = type.args;

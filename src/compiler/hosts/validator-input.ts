@@ -1,6 +1,6 @@
 /**
- * @module Converts the expression of a host or login setting to the input format of the login validators, without
- * evaluating it.
+ * @module Converts host and SSH settings from HCL expressions to the input format of the SSH settings validator,
+ * without evaluating them.
  */
 
 import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "../../host/login/index.ts";
@@ -9,8 +9,8 @@ import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal-expressions.ts";
 
 /**
- * Converts an expression to a value that the login validators accept. Parts that are not literals are marked as
- * unknown.
+ * Converts an HCL expression to the input format of the SSH settings validator. Anything other than a literal is marked
+ * as unknown.
  */
 export function toValidatorInput(expression: Expression): UnvalidatedLoginValue {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
@@ -47,7 +47,8 @@ const toValidatorEntry = (
 });
 
 /**
- * Converts SSH settings to the input format of the login validators. Errors about a setting's name point to its value.
+ * Converts SSH settings to the validator's input format. An error about a setting's name is reported at the source
+ * location of its value.
  */
 export const toValidatorEntries = (
   settings: ReadonlyMap<string, Expression>,

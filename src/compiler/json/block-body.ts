@@ -24,7 +24,7 @@ export function parseJsonFile(
   kinds: KindRegistry,
 ): {
   readonly body: HclBody;
-  /** Whether the file is not valid JSON, so that nothing is known about its blocks. */
+  /** Whether the file is invalid JSON, in which case its blocks could not be read. */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -81,7 +81,7 @@ export const duplicateAttributeError = (key: JsonString): Diagnostic =>
     },
   );
 
-/** Returns the members of an object, or of all objects in an array. Any other value is reported. */
+/** Returns the properties of a JSON object, or of all objects in an array. Reports an error for any other value. */
 function readMembers(node: JsonNode, { report }: JsonConversionContext): readonly JsonMember[] {
   const objects = node.kind === "array" ? node.items : [node];
   return objects.flatMap((object) => {
@@ -106,7 +106,8 @@ function convertAttribute(
   { type, path }: EnclosingJsonBlock,
   context: JsonConversionContext,
 ): Attribute {
-  // Outside a circuit, `notify` is an ordinary input variable of the module.
+  // `notify` lists handlers only inside a `circuit` block. In a top-level `module` block, it is an ordinary input
+  // variable.
   const notifies =
     key.value === "notify" && (type === "step" || (type === "module" && path[0] === "circuit"));
   const form = notifies

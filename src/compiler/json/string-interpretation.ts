@@ -27,13 +27,13 @@ const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   variable: ["type"],
 };
 
-/** The arguments that are read before any expression is evaluated, keyed by block type. */
+/** The arguments whose JSON strings are literal text rather than templates, keyed by block type. */
 const staticArguments: Readonly<Record<string, readonly string[]>> = {
   variable: ["default", "description", "deprecated"],
   output: ["description", "deprecated"],
 };
 
-/** The block types in which all arguments are read before any expression is evaluated. */
+/** The block types in which every JSON string is literal text rather than a template. */
 const staticBlocks: readonly string[] = ["terraform", "tofu", "required_providers", "backend", "cloud"];
 
 /** Returns how JSON strings are interpreted in the named argument of a block type. */

@@ -1,6 +1,4 @@
-/**
- * @module A JSON tree with the position of every node.
- */
+/** @module The node types of a parsed JSON document. Every node records its source location. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
 
@@ -38,7 +36,7 @@ export interface JsonKeyword extends SourceRange {
   readonly value: true | false | null;
 }
 
-/** Returns a JSON value in HCL's native syntax. Numbers keep all their digits, and strings are not templates. */
+/** Converts a JSON value to HCL source text. Numbers keep their full precision, and `${` in a string is escaped. */
 export function toNativeSyntax(node: JsonNode): string {
   switch (node.kind) {
     case "object":

@@ -45,15 +45,15 @@ import { buildAt } from "./syntax-builder.ts";
 
 export interface LoweredCircuit {
   readonly circuit: Circuit;
-  /** The generated local value that holds the circuit's hosts. */
+  /** The generated local value that holds the normalised `hosts` argument of the `circuit` block. */
   readonly hosts: NamedExpression;
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
-  /** Expressions that each evaluate to a map of entries for the provider's `circuit_logins` setting. */
+  /** The SSH secrets to add to the provider's `circuit_logins` setting. Each expression evaluates to a map. */
   readonly logins: readonly Expression[];
 }
 
-/** The parts of the enclosing configuration that are needed to lower a circuit. */
+/** The information about the enclosing module that is needed to compile a `circuit` block. */
 export interface EnclosingConfiguration {
   readonly circuits: CircuitDeclarationsByName;
   readonly kinds: KindRegistry;
@@ -62,14 +62,16 @@ export interface EnclosingConfiguration {
   readonly isModule: boolean;
 }
 
-/** Lowers a circuit to ordinary OpenTofu resources, module calls and a local value, and reports the errors in it. */
+/**
+ * Compiles a `circuit` block to ordinary OpenTofu resources, module calls and a local value, and reports any errors.
+ */
 export function lowerCircuit(
   declared: CircuitDeclaration,
   { circuits, kinds, values, isModule }: EnclosingConfiguration,
   report: DiagnosticCallback,
 ): LoweredCircuit {
   const circuit = withLoginShapes(declared, values);
-  // A circuit in a module inherits its hosts, so they are validated in the calling circuit instead.
+  // A `circuit` block that is called as a module inherits its hosts from the caller, which validates them.
   const none = buildAt(circuit.nameRange);
   const expression = circuit.hosts ?? (circuit.isCalled ? none.object({}) : none.broken());
   checkCollectionTypes(circuit, values, report);
@@ -147,8 +149,8 @@ const getMemberAddress = (member: ResourceOrModuleCall): string =>
   isResource(member) ? member.address : `module.${member.name}`;
 
 /**
- * Attaches the source ranges of the circuit's `depends_on` to its first step or module call, which inherits those
- * dependencies. Cycle errors can then point to the user's code.
+ * Attaches the source locations of a `circuit` block's `depends_on` entries to its first step or module call, which
+ * inherits those dependencies. This lets dependency cycle errors point to the user's code.
  */
 function withCircuitDependencyRanges(
   [first, ...others]: readonly ResourceOrModuleCall[],
@@ -162,7 +164,9 @@ function withCircuitDependencyRanges(
   return [{ ...first, dependsOnRanges: new Map(ranges) }, ...others];
 }
 
-/** Annotates each `ssh = …` argument in a circuit with the names of the settings that its object may have. */
+/**
+ * Infers which SSH settings each `ssh = <expression>` argument may contain, and records their names on the declaration.
+ */
 function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
     if (one.ssh?.form !== "object") return one;
@@ -176,8 +180,8 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
 }
 
 /**
- * Compiles the steps, module calls and handlers of a circuit. Each one depends on its predecessor so that they run in
- * order (rule C8). The first one inherits the circuit's dependencies.
+ * Compiles the steps, module calls and handlers of a `circuit` block. Each depends on the previous one, so they run in
+ * order (rule C8). The first inherits the block's `depends_on`.
  */
 function lowerMembers(
   context: LoweringContext,

@@ -15,8 +15,8 @@ import { type EarlierStepsAndModules, indexEarlierMembers } from "./scope.ts";
 export type CircuitDeclarationsByName = ReadonlyMap<string, CircuitDeclaration>;
 
 /**
- * Returns the addresses to depend on in order to wait for a whole circuit. The last step, handler or module call is
- * enough, because it depends on all earlier ones. An empty circuit yields its own dependencies.
+ * Returns the addresses that `depends_on = [circuit.NAME]` compiles to. Depending on that block's last step, handler or
+ * module call is enough, because it depends on all earlier ones. For an empty block, its own dependencies are returned.
  */
 function findFinalAddresses(
   circuit: CircuitDeclaration,
@@ -27,7 +27,10 @@ function findFinalAddresses(
   return resolveCircuitDependencies(circuit, circuits, () => undefined);
 }
 
-/** Resolves a circuit's `depends_on` to addresses. Cycles between circuits must have been removed first. */
+/**
+ * Resolves the `depends_on` argument of a `circuit` block to resource and module addresses. The caller must remove
+ * dependency cycles first.
+ */
 export const resolveCircuitDependencies = (
   circuit: CircuitDeclaration,
   circuits: CircuitDeclarationsByName,
@@ -65,7 +68,9 @@ function getMemberAddress(
   return type === undefined ? [] : [`${type}.${resourceName(circuit.name, member.name)}`];
 }
 
-/** Returns the module call in the same circuit that a `depends_on` element names, if any. */
+/**
+ * Returns the call that a `depends_on` entry such as `module.nginx` refers to, or undefined if it is not in `calls`.
+ */
 function findNamedCall(item: Expression, calls: CircuitDeclaration["calls"]): StepOrModuleCall | undefined {
   const [root, name] = getReferencePath(item)!;
   return root === "module" ? calls.find((call) => call.name === name) : undefined;
@@ -156,13 +161,16 @@ function resolveHandlerDependency(
   );
 }
 
-/** The root names of plain values, which are not valid in `depends_on`. */
+/**
+ * The first segments of references such as `each.key`. They name values rather than resources, so `depends_on` rejects
+ * them.
+ */
 const valueRoots: readonly string[] = ["host", "each", "self", "count", "path", "terraform", "tofu"];
 
 /**
- * Returns the `depends_on` elements that name resources and modules directly, keyed by address.
- *
- * @param calls the circuit's own module calls, which are excluded from the result
+ * Returns the `depends_on` entries that refer to ordinary resources and modules, such as `aws_instance.web`, keyed by
+ * address.
+ * @param calls the module calls inside the same `circuit` block, which are excluded from the result
  */
 export const findDirectDependencies = (
   items: readonly Expression[],

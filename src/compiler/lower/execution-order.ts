@@ -1,6 +1,4 @@
-/**
- * @module The order in which the steps, modules and handlers of a circuit run (rules C6, C8).
- */
+/** @module Determines the order in which the steps, modules and handlers in a `circuit` block run (rules C6, C8). */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";

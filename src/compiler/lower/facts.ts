@@ -1,4 +1,6 @@
-/** @module Implements `host.facts` by adding a facts resource to each circuit that refers to it. */
+/**
+ * @module Implements `host.facts`. Each `circuit` block that uses it receives an extra resource that gathers the facts.
+ */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
@@ -11,11 +13,11 @@ import { type CircuitNameScope, createHostScope } from "./scope.ts";
 import type { LoweringContext } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
-/** The name that the facts resource uses in place of a step name, as in `conn3x_facts.web__facts`. */
+/** The suffix in the name of the resource that gathers host facts, as in `conn3x_facts.web__facts`. */
 const factsMemberName = "facts";
 
 export interface FactsDeclaration {
-  /** The range of the first reference to `host.facts`, or undefined if the circuit does not use facts. */
+  /** The source location of the first reference to `host.facts`, or undefined if it is never used. */
   readonly range: SourceRange | undefined;
   readonly meaning: CircuitNameScope["facts"];
 }

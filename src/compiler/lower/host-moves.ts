@@ -1,7 +1,4 @@
-/**
- * @module Expands the renaming of a host into a move for each instance on that host, in all steps, handlers and modules
- * of the circuit.
- */
+/** @module Expands a `moved` block that renames a host into one move for each resource instance on that host. */
 import { formatHostKey } from "../../values/address.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
@@ -9,9 +6,8 @@ import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "
 type RenamedHost = Required<Pick<MovedBlock, "hosts" | "range">>;
 
 /**
- * Returns the moves for the instances of one resource on a renamed host.
- *
- * @param modules the path of module instances that contains the resource
+ * Returns the `moved` blocks that transfer a resource's instances from a host's old name to its new name.
+ * @param modules the path of the module instance that contains the resource
  */
 export function expandHostMoveForResource(
   { hosts, range }: RenamedHost,
@@ -32,8 +28,8 @@ export function expandHostMoveForResource(
 }
 
 /**
- * Returns the moves that a host rename requires inside a module. If the module's resource instances are not known at
- * compile time, a single move covers the whole module.
+ * Returns the `moved` blocks that are needed inside a module when a host is renamed. If the module's resource instances
+ * are not known at compile time, a single block covers the whole module.
  */
 export function expandHostMoveForCall(
   renamed: RenamedHost,

@@ -1,6 +1,6 @@
 /**
- * @module Builds expressions for the order of a circuit's hosts. A `run_once` step must run on the first host of the
- * rollout, so that it finishes before any host reaches the later steps.
+ * @module Builds the expressions that sort hosts into rollout order. A `run_once` step must run on the first host in
+ * that order, so that it finishes before any host reaches the later steps.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
@@ -13,11 +13,12 @@ const buildHostsReference = ({ name }: CircuitDeclaration, build: SyntaxNodeBuil
 
 /**
  * Builds the list of host names in rollout order. Hosts that match `rollout.first` come first, and the rest follow
- * alphabetically. A circuit in a module uses the order of the calling circuit.
+ * alphabetically. A child module uses its caller's order.
  */
 export function buildOrderedHostNames(circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression {
   const hosts = buildHostsReference(circuit, build);
-  // If the caller selected another circuit in this module, this circuit has no hosts and the slice is empty.
+  // A module can contain several `circuit` blocks. If the caller did not select this one, its host map is empty and so
+  // is the slice.
   if (circuit.isCalled)
     return build.call(
       "slice",
@@ -36,7 +37,8 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Syntax
     condition: buildPatternMatch(build),
   });
   const named = build.forTuple({ valueName: "pattern", collection: first, value: matchingNames });
-  // A null value matches no hosts. Other errors in the value are reported when the rollout is evaluated.
+  // If `rollout.first` is null or invalid, treat it as an empty list. Invalid values are reported later, when the
+  // rollout is evaluated.
   const orNone = build.call("try", named, build.tuple([]));
   return build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
 }
@@ -75,15 +77,18 @@ function buildPatternMatch(build: SyntaxNodeBuilder): Expression {
 }
 
 /**
- * Builds a list that contains only the name of the first host, such as `["web1"]`. It is empty if the circuit has no
- * hosts.
+ * Builds a list that contains only the name of the first host in rollout order, such as `["web1"]`. The list is empty
+ * if there are no hosts.
  */
 export function buildFirstHostName(circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression {
   const count = build.call("min", build.number(1), build.call("length", buildHostsReference(circuit, build)));
   return build.call("slice", buildOrderedHostNames(circuit, build), build.number(0), count);
 }
 
-/** Builds a map that contains only the first host, such as `{ web1 = … }`. It is empty if the circuit has no hosts. */
+/**
+ * Builds a map that contains only the first host in rollout order, such as `{ web1 = … }`. The map is empty if there
+ * are no hosts.
+ */
 export const buildFirstHost = (circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
   build.forObject({
     valueName: "name",

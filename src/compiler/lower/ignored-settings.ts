@@ -8,7 +8,10 @@ import { ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./syntax-builder.ts";
 
-/** Returns the step's `drift` block with the settings from `ignore_changes` added, or unchanged if none apply. */
+/**
+ * Adds the settings in a step's `lifecycle.ignore_changes` to the `ignore` list of its `drift` block, and returns that
+ * block.
+ */
 export function withIgnoredSettings(
   drift: Block | undefined,
   lifecycle: Block | undefined,
@@ -16,7 +19,7 @@ export function withIgnoredSettings(
 ): Block | undefined {
   const ignoreChanges = findAttribute(lifecycle, "ignore_changes")?.expression;
   if (ignoreChanges === undefined || schema.blocks.drift === undefined) return drift;
-  // The engine never detects changes to a write-only setting, so `ignore_changes` has no effect on one.
+  // Skip write-only settings. The engine does not compare their values, so `ignore_changes` does not affect them.
   const names = ignorableSettings(schema).filter(
     (name) => isIgnored(name, ignoreChanges) && schema.attributes[name]!.writeOnly === undefined,
   );

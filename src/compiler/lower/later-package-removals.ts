@@ -1,9 +1,8 @@
 /**
- * @module Builds the list of packages that later steps of a circuit remove. Removing one package may also remove the
- * packages that depend on it. That is allowed if a later step would remove them anyway.
- *
- * The compiler builds the list because only it has access to all steps. A later step is omitted if its settings refer
- * to values that are not available to the earlier step. The user then has to name those packages explicitly.
+ * @module Builds the list of packages that later steps remove. Removing a package may also remove the packages that
+ * depend on it, which is allowed if a later step would remove them anyway.
+ * The list is built at compile time because the provider receives only one step at a time. A later step is left out if
+ * it refers to values that are not available to the earlier step. The user must then list those packages explicitly.
  */
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";

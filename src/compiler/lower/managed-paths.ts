@@ -1,10 +1,9 @@
 /**
- * @module Builds the list of paths that a step with `purge` or `recurse` must exclude, because steps in this or another
- * circuit manage them on the same host.
- *
- * Only the compiler has access to all steps: the provider receives one instance at a time, and a resource cannot refer
- * to later steps. The path expressions of the other steps are therefore copied into this step's scope. Extra paths,
- * such as those of a skipped or `run_once` step, are harmless because they only cause fewer files to be removed.
+ * @module Builds the list of paths that a directory step with `purge` or `recurse` must skip because other steps manage
+ * them on the same host.
+ * The list is built at compile time, because the provider receives one resource instance at a time and a resource
+ * cannot refer to later steps. The other steps' path expressions are therefore copied into this step. Extra paths, such
+ * as the path of a skipped step, are harmless because they only cause fewer files to be removed.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -23,7 +22,7 @@ import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 const keyVariable = "conn3x_key";
 const valueVariable = "conn3x_value";
 
-/** A circuit, with the facts that its steps may refer to. */
+/** A `circuit` block, together with the expression that `host.facts` compiles to inside it. */
 export interface CircuitWithFacts {
   readonly circuit: CircuitDeclaration;
   readonly facts: CircuitNameScope["facts"];
@@ -89,8 +88,8 @@ function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): 
 }
 
 /**
- * Returns the expressions for the paths that a step manages on its host. References such as `host.vars` are not yet
- * resolved.
+ * Returns the expressions for the paths that a step manages on its host. References such as `host.vars` are left as the
+ * user wrote them.
  */
 function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
   const { kind, settings } = step;
@@ -149,8 +148,8 @@ function withSuffix(path: Expression, suffix: string, build: SyntaxNodeBuilder):
 }
 
 /**
- * Returns the paths that another step in the same circuit manages on the current host. If that step is delegated with
- * `run_on`, its paths for all hosts are returned.
+ * Returns the paths that another step in the same `circuit` block manages on the current host. If that step is
+ * delegated with `run_on`, the result includes its paths for every host.
  */
 function collectSameCircuitPaths(
   other: StepDeclaration,
@@ -164,7 +163,9 @@ function collectSameCircuitPaths(
   return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
 }
 
-/** Returns the paths that the steps of another circuit manage on hosts with the same address as the current host. */
+/**
+ * Returns the paths that the steps in another `circuit` block manage on the current host. Hosts are matched by address.
+ */
 function collectOtherCircuitPaths(
   { circuit, facts }: CircuitWithFacts,
   scope: CircuitNameScope,
@@ -183,7 +184,7 @@ function collectOtherCircuitPaths(
       ...earlier,
       where: `step "${step.name}"`,
     };
-    // Ignore errors in these paths here, because they are reported when the other circuit is compiled.
+    // Ignore errors in these paths here. They are reported when the step that declares the path is compiled.
     const found = resolveStepPaths(step, pathScope, build, () => undefined);
     return found.map((paths) => repeatForHosts(circuit, paths, build, isSameHost));
   });
@@ -196,7 +197,10 @@ const withHostVariable = (scope: CircuitNameScope): CircuitNameScope => ({
   hostName: (build) => build.path(generatedHostVariable, "name"),
 });
 
-/** Resolves the path expressions of a step for the host of the given scope. */
+/**
+ * Compiles the expressions for the paths that a step manages, replacing references such as `host` and `each` with plain
+ * OpenTofu expressions.
+ */
 function resolveStepPaths(
   step: StepDeclaration,
   pathScope: CircuitNameScope,
@@ -226,7 +230,10 @@ function resolveStepPaths(
   }));
 }
 
-/** Builds a flat list of the given paths for every host of a circuit that satisfies the optional condition. */
+/**
+ * Builds a `for` expression that evaluates the given paths for every host that satisfies `condition`, and flattens the
+ * result.
+ */
 function repeatForHosts(
   circuit: CircuitDeclaration,
   { form, expression }: PathExpression,
@@ -243,9 +250,9 @@ function repeatForHosts(
 }
 
 /**
- * Creates the error callback that is used when a step with `purge` or `recurse` resolves another step's path. It
- * reports a path that depends on a step that has not run yet. All other errors are reported when the other step is
- * compiled.
+ * Creates the error callback for collecting the paths that a step with `purge` or `recurse` must skip. It reports an
+ * error if such a path depends on a step that runs later. Other errors are reported when the step that declares the
+ * path is compiled.
  */
 const createPathReporter =
   (step: StepDeclaration, other: StepDeclaration, report: DiagnosticCallback) =>

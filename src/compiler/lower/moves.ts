@@ -1,16 +1,13 @@
-/**
- * @module Lowers `moved` blocks of a circuit to `moved` blocks of its resources and modules.
- */
+/** @module Compiles the `moved` blocks inside a `circuit` block to ordinary OpenTofu `moved` blocks. */
 import type { CircuitBlockName, CircuitDeclaration, CircuitMove, HostMove } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
 /**
- * Converts the `moved` blocks of a circuit to moves of its resources and module calls. If a resource has several former
- * names, the moves are chained (a to b, then b to c), because OpenTofu rejects two moves to the same address.
- *
- * @param resources the compiled resources of the circuit
+ * Compiles the `moved` blocks inside a `circuit` block to ordinary OpenTofu `moved` blocks. If a resource has several
+ * former names, the moves are chained (a to b, then b to c), because OpenTofu rejects two moves to the same address.
+ * @param resources the resources that the `circuit` block compiles to
  */
 export function lowerMoves(
   moves: readonly CircuitMove[],
@@ -52,8 +49,8 @@ interface FormerResourceName {
 }
 
 /**
- * Returns every name that a resource may have had before its step or circuit was renamed. If both were renamed, all
- * combinations of old and new names are covered.
+ * Returns every name that a resource may have had before its step or the enclosing `circuit` block was renamed. If both
+ * were renamed, the result includes all combinations of old and new names.
  */
 function listFormerNames(
   { type, member }: CompiledBlockName,

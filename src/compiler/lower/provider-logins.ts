@@ -1,5 +1,6 @@
 /**
- * @module Adds the login secrets of all circuits to the provider's configuration.
+ * @module Adds the SSH secrets from all `circuit` blocks to the provider configuration, which keeps them out of the
+ * state.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -7,13 +8,19 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { buildAt } from "./syntax-builder.ts";
 
-/** Merges maps of `circuit_logins` entries into one expression. Returns undefined if the list is empty. */
+/**
+ * Merges several maps of SSH secrets into one expression for the provider's `circuit_logins` setting. Returns undefined
+ * if the list is empty.
+ */
 export function mergeCircuitLogins(maps: readonly Expression[]): Expression | undefined {
   const [first, second] = maps;
   return first === undefined || second === undefined ? first : buildAt(first).call("merge", ...maps);
 }
 
-/** Adds `circuit_logins` to the provider block that has no alias, and creates that block if necessary. */
+/**
+ * Adds the `circuit_logins` setting, which holds SSH secrets, to the default provider block. Creates that block if
+ * necessary.
+ */
 export function withCircuitLogins(
   providers: readonly Block[],
   logins: Expression | undefined,

@@ -1,6 +1,6 @@
 /**
- * @module Rewrites references to `host`, `each`, `step` and the circuit's modules as plain OpenTofu expressions, and
- * reports invalid references.
+ * @module Rewrites the references to `host`, `each`, `step` and `module` inside a `circuit` block as plain OpenTofu
+ * expressions, and reports invalid references.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -18,10 +18,13 @@ import type { CircuitNameScope, OutOfScopeNameProblem } from "./scope.ts";
 import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
-/** The attributes of `host` that users can refer to. The compiled host object also contains login settings. */
+/**
+ * The attributes of `host` that users can refer to. The SSH settings in the compiled host object are deliberately left
+ * out.
+ */
 const hostAttributes: readonly string[] = ["name", "address", "port", "vars", "groups", "facts"];
 
-/** Rewrites the circuit-specific references in an expression as plain OpenTofu expressions. */
+/** Rewrites Conn3x-specific references, such as `host.name` and `step.config`, as plain OpenTofu expressions. */
 export const resolveExpression = (
   expression: Expression,
   scope: CircuitNameScope,
@@ -124,7 +127,10 @@ function resolveAttribute(
   }
 }
 
-/** Resolves `module.NAME` to the compiled name of a module in the circuit. Returns undefined for any other module. */
+/**
+ * Rewrites `module.nginx` to its compiled name, such as `module.web__nginx`. Returns undefined if the module is not
+ * called inside the current `circuit` block.
+ */
 function resolveModule(
   { name, nameRange: range }: AttributeAccess,
   { circuit, modules, where }: CircuitNameScope,

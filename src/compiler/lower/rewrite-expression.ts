@@ -86,7 +86,8 @@ export function rewriteExpression(
 }
 
 /**
- * Rewrites an object item. A bare name as the key is a literal string rather than a reference, so it is left unchanged.
+ * Rewrites one key-value pair of an object expression. An unquoted key is a literal string rather than a reference, so
+ * it is left unchanged.
  */
 const rewriteItem = (
   { key, value }: ObjectItem,

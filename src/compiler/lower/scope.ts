@@ -1,6 +1,6 @@
 /**
- * @module Defines the plain OpenTofu expressions that names such as `host` and `each` resolve to in each part of a
- * circuit.
+ * @module Defines which OpenTofu expressions names such as `host` and `each` compile to in each part of a `circuit`
+ * block.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import {
@@ -23,7 +23,7 @@ export interface EachKeyValueBuilders {
   readonly value: (build: SyntaxNodeBuilder) => Expression;
 }
 
-/** The context for resolving the names in one part of a circuit. */
+/** The context for resolving names such as `host`, `each` and `step` in one part of a `circuit` block. */
 export interface CircuitNameScope {
   readonly circuit: CircuitDeclaration;
   /** The description of the enclosing block in messages, such as `step "config"`. */
@@ -31,8 +31,8 @@ export interface CircuitNameScope {
   /** The earlier steps that expressions may refer to, keyed by name. */
   readonly steps: ReadonlyMap<string, StepDeclaration>;
   /**
-   * The names of the earlier modules that expressions may refer to. Absent for circuit-level SSH settings and for
-   * secrets.
+   * The names of the earlier module calls that expressions may refer to. Absent for SSH secrets and for the `ssh`
+   * settings of the `circuit` block, which cannot use module outputs.
    */
   readonly modules?: ReadonlySet<string> | undefined;
   /** The variable through which generated code accesses the current host, such as `each` in `each.value`. */
@@ -57,7 +57,7 @@ export const generatedHostVariable = "conn3x_host";
 
 type CommonScopeFields = Pick<CircuitNameScope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
-/** The steps and modules that run earlier in the circuit and can therefore be referenced. */
+/** The steps and modules that run before the current step, which may therefore refer to them. */
 export type EarlierStepsAndModules = Pick<CircuitNameScope, "steps"> & {
   readonly modules: ReadonlySet<string>;
 };
@@ -73,7 +73,9 @@ export const findMembersBefore = (
 ): EarlierStepsAndModules =>
   indexEarlierMembers(listStepsAndCalls(circuit).filter((one) => one.block.start < block.start));
 
-/** Creates the scope of a resource that has one instance for each host. */
+/**
+ * Creates the name resolution scope for a resource with one instance per host. In it, `host` compiles to `each.value`.
+ */
 export function createHostScope(base: CommonScopeFields): CircuitNameScope {
   const host = (build: SyntaxNodeBuilder) => build.path("each", "value");
   const hostName = (build: SyntaxNodeBuilder) => build.path("each", "key");
@@ -81,8 +83,8 @@ export function createHostScope(base: CommonScopeFields): CircuitNameScope {
 }
 
 /**
- * Creates the scope of a step with `for_each`, whose instance keys are `HOST/KEY` and whose `each.value` is
- * `{ host, key, value }`.
+ * Creates the name resolution scope for a step with `for_each`. In the generated resource, instance keys have the form
+ * `HOST/KEY` and `each.value` is `{ host, key, value }`.
  */
 export const createHostKeyScope = (base: CommonScopeFields): CircuitNameScope => ({
   ...base,
@@ -102,8 +104,8 @@ const hostVariable = {
 } as const;
 
 /**
- * Creates the scope of a step's `for_each` argument, which is compiled into a `for` expression with the variable
- * `host`.
+ * Creates the name resolution scope for a step's `for_each` argument. The argument is evaluated once per host, so it
+ * can use `host` but not `each`.
  */
 export const createForEachScope = (base: CommonScopeFields): CircuitNameScope => ({
   ...base,
@@ -117,8 +119,8 @@ export const createForEachScope = (base: CommonScopeFields): CircuitNameScope =>
 });
 
 /**
- * Creates the scope of login secrets, which are compiled into a `for` expression with the variable `host`. They cannot
- * refer to steps or facts, because the provider is configured before any resource exists.
+ * Creates the name resolution scope for SSH secrets, which move to the provider configuration. They can refer to
+ * `host`, but not to steps or facts, because the provider is configured before any resource exists.
  */
 export const createSecretScope = (
   base: Pick<CommonScopeFields, "circuit" | "where">,
@@ -144,8 +146,8 @@ export const createSecretScope = (
 });
 
 /**
- * Creates the scope for circuit-level settings, such as `ssh`, that are copied into each step and handler. In these
- * settings, `each` refers to the host even if the step sets `for_each`.
+ * Creates the name resolution scope for settings, such as `ssh`, that each step and handler inherits from its `circuit`
+ * block. In these settings, `each` refers to the host even if the step sets `for_each`.
  */
 export const createCircuitScope = (member: CircuitNameScope): CircuitNameScope => ({
   ...member,

@@ -22,18 +22,21 @@ export const instancesOnHostRoot = "instances on host";
  */
 export const runOnceInstancesRoot = "instances by own key";
 
-/** Builds the embedded engine's lookup of the instances on one host. `resource` is the address within the module. */
+/**
+ * Builds an expression that looks up a resource's instances on one host. Only the embedded engine can evaluate it.
+ * @param resource the resource address, relative to its module
+ */
 const buildHostLookup = (resource: string, host: Expression, build: SyntaxNodeBuilder): Expression =>
   build.index(build.index(build.path(instancesOnHostRoot), build.string(resource)), host);
 
 /**
- * Builds the embedded engine's lookup of the instances of a `run_once` step. `resource` is the address within the
- * module.
+ * Builds an expression that looks up the instances of a `run_once` step. Only the embedded engine can evaluate it.
+ * @param resource the resource address, relative to its module
  */
 const buildRunOnceLookup = (resource: string, build: SyntaxNodeBuilder): Expression =>
   build.index(build.path(runOnceInstancesRoot), build.string(resource));
 
-/** The parts of a scope that are needed to resolve references to steps. */
+/** The context that is needed to compile a reference such as `step.config`. */
 type StepReferenceScope = Pick<CircuitNameScope, "circuit" | "hostName">;
 
 /**
@@ -70,7 +73,7 @@ export function buildInstancesOnHost(
   );
 }
 
-/** Builds a reference to the instance with the given key of a step that sets `for_each`. */
+/** Compiles a reference to one instance of a step with `for_each`, such as `step.tools["curl"]`. */
 export function buildInstanceWithKey(
   step: StepDeclaration,
   key: string | Expression,
@@ -94,11 +97,17 @@ export function buildInstanceWithKey(
 
 /** The expressions that a handler uses to detect whether a notifying step changed the handler's host. */
 export interface TriggerExpressions {
-  /** The revision of the single instance, or a map of revisions by full instance key. */
+  /**
+   * The step's `revision` attribute, which triggers the handler when it changes. With `for_each` or `run_once`, this is
+   * a map keyed by instance key.
+   */
   readonly revisions: Expression;
   /** Whether any instance of the step has been applied on the host. It stays true if `when` later becomes false. */
   readonly applied: Expression;
-  /** Whether the step has any instance on the host. Undefined if the step has exactly one instance on every host. */
+  /**
+   * Whether the step has at least one instance on the host. Undefined if every host has exactly one, so that the test
+   * is unnecessary.
+   */
   readonly present: Expression | undefined;
 }
 
@@ -143,10 +152,10 @@ export function buildStepTriggers(
 }
 
 /**
- * Builds the trigger expressions for a collection of instances, iterating with the variables `k` and `v`.
- *
- * @param key the full instance key, as an expression of `k`
- * @param condition tests whether `k` belongs to the host. Undefined if the whole collection belongs to the host.
+ * Builds the expressions that a handler uses to detect changes in a step with several instances. The generated `for`
+ * expressions use the variables `k` and `v`.
+ * @param key an expression that computes the full instance key from `k`
+ * @param condition tests whether `k` belongs to the handler's host. Undefined if all instances do.
  */
 function buildCollectionTriggers(
   collection: Expression,

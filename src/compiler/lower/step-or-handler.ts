@@ -1,6 +1,4 @@
-/**
- * @module Lowers a step or handler to a resource.
- */
+/** @module Compiles a `step` or `handler` block to an OpenTofu resource. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -43,14 +41,17 @@ export interface LoweringContext {
   readonly hosts: NormalisedHosts;
   readonly facts: CircuitNameScope["facts"];
   readonly secrets: CircuitSecrets;
-  /** The other circuits of the configuration, with the facts that their steps may refer to. */
+  /**
+   * Returns the other `circuit` blocks in the module. They are searched for managed paths that `purge` and `recurse`
+   * must skip.
+   */
   readonly otherCircuits: () => readonly CircuitWithFacts[];
   readonly report: DiagnosticCallback;
 }
 
-/** The position of a step, handler or module call in its circuit's execution order. */
+/** The position of a step, handler or module call in the execution order. */
 export interface ExecutionOrderPosition {
-  /** The steps and module calls that run earlier in the circuit. */
+  /** The steps and module calls that run earlier in the same `circuit` block. */
   readonly earlier: readonly StepOrModuleCall[];
   /** The addresses for the generated `depends_on` argument. */
   readonly dependsOn: readonly string[];
@@ -178,8 +179,8 @@ function withStepSettings(body: HclBody, when: Attribute | undefined, drift: Blo
 }
 
 /**
- * Lowers a handler to a resource. Returns undefined if the handler has no valid kind.
- *
+ * Compiles a handler to a resource. Returns undefined if the handler does not contain a valid action block, such as
+ * `service`.
  * @param notifying the steps and module calls that notify the handler, in execution order
  */
 export function lowerHandler(

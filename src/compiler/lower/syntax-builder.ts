@@ -30,13 +30,16 @@ export interface SyntaxNodeBuilder {
   keyword(value: boolean): Expression;
   /** Builds the literal `null`. */
   nullValue(): Expression;
-  /** Builds a placeholder with an unknown value, which replaces an expression whose error has been reported. */
+  /**
+   * Builds a placeholder for an invalid expression. It evaluates to an unknown value, so that the error is reported
+   * only once.
+   */
   broken(): Expression;
   not(operand: Expression): Expression;
   equal(left: Expression, right: Expression): Expression;
   conditional(condition: Expression, then: Expression, otherwise: Expression): Expression;
   tuple(items: readonly Expression[]): Expression;
-  /** Builds an object whose keys are bare names. */
+  /** Builds an object expression with unquoted keys, such as `{ a = 1 }`. */
   object(items: Readonly<Record<string, Expression>>): ObjectExpression;
   call(name: string, ...args: readonly Expression[]): Expression;
   /** Builds a function call with an expanded argument: `name(list...)`. */
@@ -45,8 +48,8 @@ export interface SyntaxNodeBuilder {
   forObject(parts: ForExpressionParts & { readonly key: Expression }): Expression;
   forTuple(parts: ForExpressionParts): Expression;
   /**
-   * Builds an expression with two equivalent forms. The embedded engine evaluates the first, and the emitters print the
-   * second.
+   * Builds an expression with two equivalent forms. The embedded engine evaluates `meaning`, and `written` is printed
+   * in the generated OpenTofu files.
    */
   dualForm(meaning: Expression, written: Expression): Expression;
   attribute(name: string, expression: Expression): Attribute;

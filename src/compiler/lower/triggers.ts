@@ -1,6 +1,7 @@
 /**
- * @module Builds the `triggers` and `when` arguments of a handler. `triggers` holds the revisions of the notifying
- * steps on the same host (rule C7). `when` skips the handler on hosts where none of those steps applies.
+ * @module Builds the `triggers` and `when` arguments of a handler. `triggers` holds the `revision` attribute of each
+ * notifying step on the same host, so the handler runs when one of those steps changes (rule C7). `when` skips the
+ * handler on hosts where all of those steps are skipped.
  */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
@@ -10,11 +11,9 @@ import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts"
 import { buildAt } from "./syntax-builder.ts";
 
 /**
- * Builds one element of a handler's `triggers`, such as
- * `conn3x_file.web__config[each.key].revision`. For a step with `for_each` it is a map of revisions by instance key,
- * and for a module it is a list of the revisions of its steps.
- *
- * @returns undefined if the step has no valid kind
+ * Builds one element of a handler's `triggers` list, such as `conn3x_file.web__config[each.key].revision`. The handler
+ * runs when this value changes. The element is a map for a step with `for_each`, and a list for a module.
+ * @returns undefined if the step's resource type is invalid
  */
 export function buildTriggerEntry(
   circuit: CircuitDeclaration,
@@ -57,7 +56,10 @@ function buildAppliesCondition(
   return step.when === undefined ? (triggers?.present ?? triggers?.applied) : triggers?.applied;
 }
 
-/** Checks whether a step has exactly one unconditional instance on every host of its circuit. */
+/**
+ * Checks whether a step runs exactly once on every host, which means that it does not use `when`, `for_each` or
+ * `run_once`.
+ */
 const runsOnEveryHost = (step: StepOrModuleCall): boolean =>
   !("call" in step) && step.when === undefined && step.forEach === undefined && !step.runOnce;
 

@@ -1,6 +1,6 @@
 /**
- * @module Removes orphaned generated files from directories that are no longer called as modules. A directory that
- * still contains circuit files is left unchanged.
+ * @module Removes leftover generated files from directories that are no longer used as modules. A directory that still
+ * contains `.circuit.hcl` source files is left unchanged.
  */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -21,16 +21,15 @@ export interface OrphanedGeneratedFiles extends GeneratedFileChanges {
 }
 
 /**
- * Checks whether to skip a directory when searching for stale generated files, such as `.git`, `.terraform` or
- * `node_modules`.
+ * Checks whether a directory, such as `.git`, `.terraform` or `node_modules`, should be skipped in the search for stale
+ * generated files.
  */
 const isExcludedDirectory = (name: string): boolean => name.startsWith(".") || name === "node_modules";
 
 /**
- * Removes the generated files whose circuit files no longer exist, and returns the changes for each directory.
- *
+ * Removes generated files whose `.circuit.hcl` sources no longer exist, and returns the changes for each directory.
  * @param root the directory to search recursively. Symbolic links to directories are not followed.
- * @param compiled the directories that are still compiled and are therefore skipped, relative to the root
+ * @param compiled the directories to skip because they are still in use, relative to the root
  * @param check whether to return the planned changes without removing anything
  */
 export async function removeOrphanedOutputs(
@@ -40,7 +39,7 @@ export async function removeOrphanedOutputs(
 ): Promise<readonly OrphanedGeneratedFiles[]> {
   const found: OrphanedGeneratedFiles[] = [];
   const visit = async (directory: string): Promise<void> => {
-    // A directory that cannot be read does not belong to this configuration.
+    // Skip unreadable directories, because they cannot be part of this configuration.
     const entries = await readdir(join(root, directory), { withFileTypes: true }).catch(() => []);
     const files = entries.filter((entry) => entry.isFile()).map(({ name }) => name);
     if (!compiled.has(directory)) {
@@ -65,8 +64,8 @@ async function planOrphanRemoval(directory: string, names: readonly string[]): P
   if (texts.size === 0 || names.some((name) => getSourceType(name) === "circuit")) return emptyPlan;
   const sources = [...texts.values()].map((text) => readHeader(text)!.source);
   const present = await Promise.all(sources.map((source) => pathExists(join(directory, source))));
-  // With -out, the generated files are in a different directory from their sources, and the headers contain the source
-  // paths.
+  // Keep the generated files if a source file named in their headers still exists. With `-out`, the sources are in
+  // another directory.
   if (present.includes(true) || sources.every((source) => source === overrideSources.plain)) return emptyPlan;
   return planOutputs(new Map(), texts);
 }

@@ -1,6 +1,6 @@
 /**
- * @module Warns about settings that only the embedded engine supports. OpenTofu and Terraform schedule the compiled
- * resources themselves, and no resource setting can change that.
+ * @module Warns about settings, such as `retries`, that only the embedded engine supports. OpenTofu and Terraform
+ * decide when each resource is applied, and a provider cannot influence that.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, formatModulePath } from "../../values/address.ts";

@@ -87,10 +87,9 @@ const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
 type LoadedModule = { readonly configuration: Configuration } | { readonly problem: Diagnostic };
 
 /**
- * Loads a ready-made circuit from the installed package.
- *
- * @param directory the directory for its compiled files. They cannot be written to the package, which is shared and may
- *   be read-only.
+ * Loads one of the ready-made modules that ship with Conn3x, such as `conn3x//nginx`.
+ * @param directory the output directory for its compiled files. They cannot be written to the Conn3x installation,
+ *   which is shared and may be read-only.
  */
 async function loadReadyMade(
   name: string,
@@ -133,7 +132,7 @@ async function loadModule(
   return { configuration: await loading };
 }
 
-/** Returns the `module` blocks at the top level of a file and inside its circuits. */
+/** Returns the `module` blocks in a file, both at the top level and inside `circuit` blocks. */
 const findModuleBlocks = ({ items }: HclBody): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
@@ -149,8 +148,7 @@ interface DirectorySourceFiles {
 
 /**
  * Reads the configuration files of a directory, skipping generated files.
- *
- * @param mayBeEmpty whether the directory may have no configuration files, which is always the case for child modules
+ * @param mayBeEmpty whether to accept a directory without configuration files. Always true for child modules.
  */
 async function readSources(directory: string, mayBeEmpty: boolean): Promise<DirectorySourceFiles> {
   const diagnostics: Diagnostic[] = [];

@@ -1,8 +1,8 @@
 /**
- * @module The `source` of a `module` block: a local directory, a remote address, or a ready-made circuit (`conn3x//NAME`).
- *
- * Ready-made circuits are read from the installed package and compiled into the caller's directory. They consist only of circuit
- * files, because templates would not be copied there.
+ * @module Interprets the `source` of a `module` block, which is a local directory, a remote address, or a ready-made
+ * module that ships with Conn3x (`conn3x//NAME`).
+ * Ready-made modules are read from the Conn3x installation and compiled into the caller's directory. They may contain
+ * only `.circuit.hcl` files, because other files such as templates are not copied.
  */
 
 import { readdir } from "node:fs/promises";
@@ -27,20 +27,23 @@ export function readModuleSource(block: Block): string | undefined {
 }
 
 /**
- * Checks whether a module source needs no download, because it is a relative path (`./`, `../`) or a ready-made
- * circuit.
+ * Checks whether a module is available without a download. This is true for relative paths (`./`, `../`) and for
+ * modules that ship with Conn3x.
  */
 export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(toCompiledSource(source));
 
 const prefix = "conn3x//";
 
-/** Returns the circuit name in a source such as `conn3x//nginx`, or undefined for any other source. */
+/**
+ * Extracts the name from the source of a module that ships with Conn3x, such as `nginx` from `conn3x//nginx`. Returns
+ * undefined for any other source.
+ */
 export const readyMadeName = (source: string): string | undefined =>
   source.startsWith(prefix) ? source.slice(prefix.length) : undefined;
 
 /**
- * Returns the source to emit for OpenTofu and Terraform. For a ready-made circuit, this is the directory of its
- * compiled files.
+ * Returns the module source to write to the generated OpenTofu files. `conn3x//NAME` becomes the local directory that
+ * the module is compiled into, and other sources are unchanged.
  */
 export function toCompiledSource(source: string): string {
   const name = readyMadeName(source);
@@ -48,21 +51,22 @@ export function toCompiledSource(source: string): string {
 }
 
 /**
- * Returns the directory in which a ready-made circuit is installed. It works both from the source tree and from a
- * bundle in `dist`.
+ * Returns the directory of a ready-made module that ships with Conn3x. The path is correct whether Conn3x runs from the
+ * source tree or from the bundle in `dist`.
  */
 export const readyMadeDirectory = (name: string): string =>
   join(__dirname, __filename.endsWith(".ts") ? "../../.." : "..", "circuits", name);
 
 /**
- * Returns the sorted names of the ready-made circuits. The list is empty if the program was copied out of its package.
+ * Returns the sorted names of the ready-made modules that ship with Conn3x. The list is empty if their directory is
+ * missing.
  */
 export async function readyMadeNames(): Promise<readonly string[]> {
   const entries = await readdir(readyMadeDirectory("."), { withFileTypes: true }).catch(() => []);
   return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
 }
 
-/** Returns an error if the package has no ready-made circuit with the given name. */
+/** Returns an error if Conn3x does not ship a ready-made module with the given name. */
 export async function checkReadyMade(name: string, range?: SourceRange): Promise<Diagnostic | undefined> {
   const names = await readyMadeNames();
   if (names.includes(name)) return undefined;

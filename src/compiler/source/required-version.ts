@@ -5,10 +5,13 @@
 import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
-/** The OpenTofu release that the differential tests compare the embedded engine with. */
+/** The OpenTofu version whose language the embedded engine implements and is tested against. */
 const languageVersion = [1, 12, 6];
 
-/** Prerelease versions are not matched, because OpenTofu rejects them in this setting. */
+/**
+ * Matches one version constraint, such as `>= 1.11`. Prerelease versions do not match, because OpenTofu rejects them in
+ * `required_version`.
+ */
 const constraintSyntax =
   /^\s*(<=|>=|!=|~>|<|>|=|)\s*v?(\d+(?:\.\d+)*)(?:\+[\dA-Za-z~-]+(?:\.[\dA-Za-z~-]+)*)?\s*$/;
 

@@ -38,7 +38,7 @@ export function findGaps(body: HclBody): readonly SourceRange[] {
   return found;
 }
 
-/** Checks whether a circuit may contain steps, modules or handlers that were skipped because of errors. */
+/** Checks whether the compiler may have skipped any step, module or handler in a `circuit` block because of errors. */
 export function mayHaveSkippedMembers({ block, steps, calls, handlers }: CircuitDeclaration): boolean {
   const modules = block.body.items.filter((item) => item.kind === "block" && item.type === "module");
   return (
@@ -60,13 +60,13 @@ export function mayHaveSkippedMember(
 
 export interface NamesInSkippedRanges {
   readonly labels: ReadonlySet<string>;
-  /** Whether a skipped step or handler has an unreadable name, so that `labels` may be incomplete. */
+  /** Whether `labels` may be incomplete, because a syntax error hid the name of a step or handler. */
   readonly isOpen: boolean;
 }
 
 /**
- * Returns the possible names of a circuit's steps and handlers that were skipped because of errors.
- *
+ * Returns the names of the steps and handlers that may have been skipped because of errors, so that references to them
+ * are not reported as unknown.
  * @param role restricts the result to steps or to handlers
  */
 export function findSkippedNames(
@@ -91,13 +91,13 @@ export function findSkippedNames(
 }
 
 /**
- * Returns the `step` and `handler` blocks of a circuit, and any blocks of unknown types, which may be misspellings of
- * either.
+ * Returns the `step` and `handler` blocks inside a `circuit` block. Blocks of unknown types are included, because they
+ * may be misspelt steps or handlers.
  */
 const findPossibleMembers = ({ body }: Block): readonly Block[] =>
   body.items.filter((item): item is Block => item.kind === "block" && !otherBlocks.includes(item.type));
 
-/** The types of the blocks in a circuit that are neither steps nor handlers. */
+/** The block types other than `step` and `handler` that are recognised inside a `circuit` block. */
 const otherBlocks: readonly string[] = ["ssh", "rollout", "moved", "hosts", "module"];
 
 /** Checks whether a block or any of its nested blocks contains text that could not be parsed. */

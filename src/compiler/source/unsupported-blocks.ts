@@ -111,8 +111,8 @@ const hasOnlyDefaultProviders = (expression: Expression): boolean =>
   expression.items.every(({ key, value }) => key.kind === "variable" && value.kind === "variable");
 
 /**
- * Explains why a `terraform` block is unsupported, if it is. Any backend is accepted here, because the engine validates
- * its type.
+ * Returns the reason why the embedded engine does not support a `terraform` block, or undefined if it does. The backend
+ * type is validated later, by the engine.
  */
 function explainUnsupportedSettings(block: Block): string | undefined {
   for (const item of block.body.items) {

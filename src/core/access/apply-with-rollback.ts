@@ -1,6 +1,6 @@
 /**
- * @module Applies a change that could lock Conn3x out of a host, with an automatic rollback unless a second login
- * succeeds.
+ * @module Applies a change that could lock Conn3x out of a host, such as a firewall rule. The change is rolled back
+ * automatically unless a new SSH connection succeeds afterwards.
  */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -15,9 +15,10 @@ import { InstanceFailure } from "../provider-context.ts";
 import { renewMatchingLogins, type WarningReporter } from "./renew-logins.ts";
 
 /**
- * Applies a change, confirms it over a new login, and rolls it back if that login fails.
+ * Applies a change that could break SSH access, then opens a new SSH connection to test it. The change is rolled back
+ * if that connection fails.
  * @param run runs a script in the session, and throws if the script fails
- * @throws Failure if the change fails or cannot be confirmed
+ * @throws InstanceFailure if the change fails or cannot be confirmed
  */
 export async function applyWithRollback(
   session: Session,
@@ -29,9 +30,10 @@ export async function applyWithRollback(
   const id = randomBytes(8).toString("hex");
   const ownPort = access.current()?.port ?? login.port;
   const otherPorts = ports.includes(ownPort) ? [] : ports;
-  // Each login attempt may use the full connect timeout. The last attempt may need it a second time to start its shell.
+  // The rollback timer allows one connect timeout for each SSH connection attempt, plus one more for starting the
+  // shell.
   const seconds = Math.ceil(login.connectTimeout * (otherPorts.length + 2));
-  // Use the shell that is already open, because the change may prevent new channels from opening.
+  // Use the remote shell that is already open, because the change may prevent new SSH channels from opening.
   await run({
     do: "script",
     script: beginUnconfirmedChange({ id, change, undo, seconds }),
@@ -54,7 +56,10 @@ export async function applyWithRollback(
   await renewMatchingLogins(session, (other) => other !== access, reportWarning);
 }
 
-/** Confirms a change over a new login. Returns the reason if that fails, or undefined on success. */
+/**
+ * Opens a new SSH connection and uses it to cancel the pending rollback. Returns undefined on success, or the reason
+ * for the failure.
+ */
 async function confirmOverNewLogin(
   { access }: Session,
   id: string,
@@ -76,7 +81,10 @@ async function confirmOverNewLogin(
   return refusal;
 }
 
-/** Rolls back an unconfirmed change, and returns a sentence that describes the outcome. */
+/**
+ * Rolls back a change after which a new SSH connection failed. Returns a sentence for the error message that describes
+ * the outcome.
+ */
 async function rollBack(session: Session, id: string, seconds: number): Promise<string> {
   try {
     const { status, stderr } = await session.mutate(rollBackChange(id), { purpose: "roll back the change" });

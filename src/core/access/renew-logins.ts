@@ -1,4 +1,4 @@
-/** @module Logs in again after a step has changed the login user's groups, shell, keys or sudo rules. */
+/** @module Reconnects to a host after a step has changed the SSH user's groups, shell, keys or sudo rules. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -20,9 +20,9 @@ export const renewLogins = (
   renewMatchingLogins(session, (access) => user === undefined || access.actsAs(user), reportWarning);
 
 /**
- * Logs in again on each of the host's sessions for which `isAffected` returns true.
- * A refused login is only a warning. A step that replaces a key or removes a bootstrap user revokes the old login on
- * purpose, and the rest of the run still needs the existing connection.
+ * Reconnects each of the host's SSH sessions for which `isAffected` returns true.
+ * If reconnecting fails, a warning is reported and the existing connection stays in use. The step may have revoked the
+ * old credentials on purpose, for example by replacing a key or removing a bootstrap user.
  */
 export async function renewMatchingLogins(
   { login, access }: Session,

@@ -1,5 +1,6 @@
 /**
- * @module Serialises applies that must not run at the same time on one host.
+ * @module Provides locks that keep conflicting steps, such as two edits of one file, from running concurrently on a
+ * host.
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
@@ -24,7 +25,9 @@ export function withApplyLock<T>(
   return key === undefined ? work() : context.locks.withLock(key, work);
 }
 
-/** Returns the key of the lock that applying an object requires, or undefined if its kind needs no lock. */
+/**
+ * Returns the key of the lock to hold while a step is applied, or undefined if its resource type does not use a lock.
+ */
 export function lockKey(
   context: ProviderContext,
   session: Session,

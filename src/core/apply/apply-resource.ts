@@ -45,10 +45,10 @@ const stoppedDiagnostic = errorDiagnostic(
 );
 
 /**
- * Applies an action resource, which is the compiled form of a handler (rule C9).
- * Creating the resource runs the handler. An update only changes the state, except that removing the last trigger runs
- * the handler one final time. A delete only changes the state. A failed run is not recorded, so the next apply retries
- * it.
+ * Applies the resource that a handler compiles to.
+ * Creating the resource runs the handler (rule C9). An update or delete only changes the state, except that an update
+ * that removes the last trigger runs the handler one final time. A failed run is not recorded, so the next apply
+ * retries it.
  */
 async function applyAction(
   context: ProviderContext,

@@ -1,4 +1,4 @@
-/** @module Builds the parts of an apply response that are the same for all kinds. */
+/** @module Builds the parts of an apply response that are the same for all resource types. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -8,7 +8,7 @@ import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 
-/** Returns the response for an apply that failed without changing the host. The prior object stays in the state. */
+/** Returns the response for an apply that failed without changing the host. The resource keeps its prior state. */
 export const failureResponse = (request: ApplyRequest, diagnostic: Diagnostic): ApplyResponse => ({
   state: request.prior,
   private: isNull(request.prior) ? new Uint8Array() : request.plannedPrivate,
@@ -30,8 +30,8 @@ export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
 });
 
 /**
- * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (rule C5).
- * @param generateRevision generates a new revision
+ * Generates a value for a resource's `revision` attribute if it was unknown in the plan. A new revision triggers the
+ * handlers that the step notifies, so a known value is left unchanged (rule C5).
  */
 export function assignRevision(object: Value, generateRevision: () => string): Value {
   return setPath(object, at("revision"), (revision) =>
@@ -39,9 +39,9 @@ export function assignRevision(object: Value, generateRevision: () => string): V
   );
 }
 
-/** Returns the planned `id` of an object, or computes the `id` from the settings if it was unknown during planning. */
+/** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */
 export const resolveId = (kind: Kind, plain: PlainObject): Plain =>
   plain.id instanceof Unknown ? kind.id.of(plain) : plain.id!;
 
-/** Returns the `ssh` block of an object. */
+/** Returns the `ssh` block, which holds a resource's connection settings. */
 export const getSshBlock = (object: Value): Value | undefined => getFields(object)!.get("ssh");

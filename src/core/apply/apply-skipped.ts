@@ -1,4 +1,4 @@
-/** @module Applies an instance whose `when` condition is false. */
+/** @module Handles the apply of a resource instance that is skipped because its `when` condition is false. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -12,8 +12,8 @@ import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
 /**
- * Applies a step whose `when` condition is false. If the step previously managed an object on the host, it is handled
- * as a removal. The step is then recorded as skipped in the state.
+ * Records a step as skipped in the state because its `when` condition is false. If the step was applied before, it is
+ * first destroyed as if it had been removed from the configuration.
  */
 export async function applySkipped(
   context: ProviderContext,

@@ -1,4 +1,7 @@
-/** @module Applies a step to its host: reads the object, converges it, verifies it and records the result. */
+/**
+ * @module Applies a step to its host. It reads the current state, makes the necessary changes, verifies them and
+ * records the result.
+ */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -46,8 +49,8 @@ import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-fa
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 
 /**
- * Creates or updates the file, package or other object that a step manages. If the resource type defines a lock, it is
- * held throughout.
+ * Creates or updates the file, package or other object that a step manages. If the resource type requires a lock, the
+ * lock is held until the step finishes.
  */
 export async function applyStep(
   context: ProviderContext,
@@ -65,7 +68,7 @@ export async function applyStep(
 
 /**
  * Collects the session, desired settings and progress tracking that are needed to apply one step.
- * @throws Failure if the host's address is unknown
+ * @throws InstanceFailure if the host's address is unknown
  */
 export function createStepApply(
   context: ProviderContext,
@@ -104,7 +107,9 @@ export function hasMoved(kind: AnyStepKind, request: ApplyRequest): boolean {
 interface InitialHostState {
   readonly found: ReadResult<unknown>;
   readonly machine: string | undefined;
-  /** Whether the host's address now points to a different machine, so that the object must be created from scratch. */
+  /**
+   * Whether the host's address now points to a different machine, so that the resource must be created from scratch.
+   */
   readonly recreate?: boolean;
 }
 
@@ -194,7 +199,10 @@ export async function buildStepFailure(
     : failure;
 }
 
-/** Returns the planned private data, updated with the machine ID and the object's origin as read from the host. */
+/**
+ * Returns the private state to store for a resource. It adds the host's machine ID and, for a create, whether the
+ * managed object already existed.
+ */
 function buildPrivateData(
   { kind, request, desired }: StepApplyContext,
   before: InitialHostState | undefined,
@@ -228,7 +236,7 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
   const { existedBefore, holderMade = false, machine } = buildPrivateData(work, before);
   if (isNull(prior)) {
-    // Earlier steps may have created the object or its container since the plan read the host.
+    // Since the plan, an earlier step may have created the managed object or the file that contains it.
     const planned = decodePrivate(schema, plannedPrivate);
     if (planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
       onBegin(
@@ -236,7 +244,8 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
       );
     return;
   }
-  // If the update changes the ID, such as the port of a rule, the stored settings no longer identify the object.
+  // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
+  // identify the new object. Record the new ID for crash recovery.
   const { id } = work.desired;
   if (typeof id !== "string" || id === plainObject(prior).id) return;
   const origin = { existedBefore, holderMade, ...(machine && { machine }) };
@@ -258,8 +267,8 @@ function needsRecreation(
 }
 
 /**
- * Returns the response for a partly failed update. It marks the instance so that the next apply still changes the
- * revision and notifies handlers, even if the host is up to date by then.
+ * Returns the response for an update that failed after changing the host. It sets a flag in the private state so that
+ * the next apply notifies handlers, even if the host is up to date by then.
  */
 function partialUpdateResponse(
   kind: AnyStepKind,
@@ -297,7 +306,10 @@ function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): Privat
 const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, desired: PlainObject): boolean =>
   found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
 
-/** Checks whether a failed create has left an object behind. Returns true if the host cannot be queried. */
+/**
+ * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
+ * be queried.
+ */
 async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
   try {
     return countsAsExisting(work.kind, await readAfterApply(work, work.desired), work.desired);
@@ -307,8 +319,8 @@ async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
 }
 
 /**
- * Returns the desired settings of a step. These are the planned values, with unknown values replaced by null.
- * Write-only and permission-only settings are taken from the configuration instead.
+ * Returns the desired settings of a step, which are its planned values with unknown values replaced by null. Write-only
+ * settings and flags that only permit an operation are taken from the configuration instead.
  */
 function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): PlainObject {
   const known = plainEntries(getFields(planned)!, (value, name) =>
@@ -317,7 +329,7 @@ function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): 
   return withAdvisorySettings(kind, withWriteOnly(kind.schema, known, config), config);
 }
 
-/** Returns the planned object with its unknown values replaced by the values observed after the apply. */
+/** Returns the planned resource state with its unknown values replaced by the values observed after the apply. */
 function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcome }: ConvergeResult): Value {
   const plain = plainObject(planned);
   const filled = plainEntries(getFields(planned)!, (value, name) => {
@@ -328,7 +340,10 @@ function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcom
   return withPlain(kind.schema, planned, filled);
 }
 
-/** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
+/**
+ * Returns the step's `revision` attribute after an apply. It keeps its prior value if the host did not change, so that
+ * handlers are not triggered.
+ */
 function nextRevision(
   context: ProviderContext,
   { prior }: ApplyRequest,
@@ -339,7 +354,8 @@ function nextRevision(
 }
 
 /**
- * Returns the response for a partly failed create. The object is recorded in the state so that it can be removed later.
+ * Returns the response for a create that failed after changing the host. The resource is recorded in the state so that
+ * it can be destroyed later.
  */
 function partialCreateResponse(
   context: ProviderContext,

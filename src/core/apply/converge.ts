@@ -1,4 +1,4 @@
-/** @module Brings one object from its current state to the desired state, and verifies the result. */
+/** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -53,7 +53,7 @@ export interface StepApplyContext {
   readonly warnings: Diagnostic[];
 }
 
-/** The state of an object on its host after a step has been applied. */
+/** The state of a managed object, such as a file or package, after its step has been applied. */
 export interface ConvergeResult {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
@@ -62,7 +62,10 @@ export interface ConvergeResult {
   readonly idle?: boolean;
 }
 
-/** Returns the stored settings in the form that a kind receives, or undefined for a create. */
+/**
+ * Returns a resource's settings from the prior state, in the form that is passed to the resource type's hooks. Returns
+ * undefined for a create.
+ */
 export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): PlainObject | undefined =>
   isCreate(request)
     ? undefined
@@ -75,7 +78,7 @@ export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): Pla
 /**
  * Runs the operations that bring an object into the desired state, and verifies the result.
  * @param before the facts that were read before the apply
- * @throws Failure if an operation or the verification fails
+ * @throws InstanceFailure if an operation or the verification fails
  */
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before);
@@ -124,16 +127,17 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     changing,
     removals,
   );
-  // A create that needs no operations is not checked. Its object either exists already or is meant to be absent.
+  // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
+  // already matches the configuration.
   if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
     assertAdoptable(kind, desired, found);
   return { found, desired, operations };
 }
 
 /**
- * Checks whether the step manages an entry in a file that this run has already edited through an update or removal.
- * That edit may have deleted the entry that this step was going to adopt. Failing the adoption would then leave the
- * host without the entry, such as an authorized key. The check also matches a few kinds that do not edit files, such as
+ * Checks whether the step manages an entry, such as an authorized key, in a file that an update or delete has already
+ * edited during this run. That edit may have deleted the entry, so the step must be allowed to create it rather than
+ * fail because there is nothing to adopt. The check also matches a few resource types that do not edit files, such as
  * `alternatives`.
  */
 function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
@@ -142,8 +146,8 @@ function isPartOfChangedFile({ context, session, kind, desired }: StepApplyConte
 }
 
 /**
- * Returns the result for an object that needs no operations. Verification is skipped because the kind has already found
- * the object up to date.
+ * Returns the result for a step whose host is already up to date. Nothing was changed, so the host is not read again
+ * for verification.
  */
 export function unchangedResult(
   { kind, request }: StepApplyContext,
@@ -162,7 +166,7 @@ export function unchangedResult(
 
 /**
  * Verifies an object after its operations have run, and returns the result.
- * @throws Failure if the object is not in the desired state
+ * @throws InstanceFailure if the object is not in the desired state
  */
 export const verifiedResult = (
   { kind, request, progress }: StepApplyContext,
@@ -175,15 +179,15 @@ export const verifiedResult = (
 });
 
 /**
- * Checks whether an operation cannot change the host. Waiting for a user's command does not qualify, because the
- * command may have side effects.
+ * Checks whether an operation is guaranteed to leave the host unchanged. A wait that polls a user-supplied command is
+ * not, because the command may have side effects.
  */
 const isReadOnly = (operation: Operation): boolean =>
   operation.do === "wait" && operation.probe.type !== "command";
 
 /**
- * Runs the operations and then reads the object back for verification. If possible, the read is pipelined behind the
- * last operation to save a round trip.
+ * Runs a step's operations and then reads the host again for verification. If possible, the read is sent without
+ * waiting for the last operation to finish, which saves a round trip.
  */
 async function performAndRead(
   work: StepApplyContext,
@@ -197,7 +201,8 @@ async function performAndRead(
   beginWriting(context, session);
   const act = () =>
     performOperations(session, operations, progress, () => {
-      // A query on a separate channel could run before the queued operations.
+      // Do not send the verification read early if it uses a separate SSH channel, because it could overtake the queued
+      // operations.
       if (kind.facts.ownChannel !== undefined) return;
       early = read();
       // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
@@ -210,8 +215,8 @@ async function performAndRead(
 }
 
 /**
- * Returns the desired settings of an existing object, adjusted so that externally managed settings keep their values on
- * the host.
+ * Returns the desired settings for an update, adjusted so that ignored settings, such as those in `drift.ignore`, keep
+ * their current values on the host.
  */
 function preserveIgnoredSettings({ kind, desired, request }: StepApplyContext, facts: unknown): PlainObject {
   if (isCreate(request)) return desired;

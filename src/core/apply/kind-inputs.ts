@@ -39,8 +39,8 @@ export const listExplicitSettings = (
   );
 
 /**
- * Copies the permission-only settings from the configuration into the object. These settings allow an operation but are
- * not part of the desired state. See `StepKind.permissionOnly`.
+ * Adds the settings that only permit an operation (`StepKind.permissionOnly`) to a step's desired settings. Their
+ * values are taken from the configuration.
  */
 export function withAdvisorySettings(
   { permissionOnly: advice = [] }: AnyStepKind,
@@ -53,8 +53,8 @@ export function withAdvisorySettings(
 }
 
 /**
- * Returns the names of the objects of one resource type, such as packages, that this run will remove from a host.
- * Explicit removals are listed separately from those that the plan showed as side effects.
+ * Returns the names of the objects, such as packages, that this run will remove from a host. `named` lists the removals
+ * that the configuration requests, and `shown` lists the side-effect removals that the plan displayed.
  */
 export const getPlannedRemovals = (
   { plannedChanges }: ProviderContext,

@@ -9,7 +9,7 @@ import { hashFile } from "../read/local-files.ts";
 
 /**
  * Returns the content of a local file, as a buffer if the file is small and as a stream otherwise.
- * @throws Failure if the file cannot be read or has changed since the plan
+ * @throws InstanceFailure if the file cannot be read or has changed since the plan
  */
 export async function loadLocalContent({
   localPath,
@@ -30,17 +30,17 @@ export async function loadLocalContent({
     : { size, sha256, open: () => streamChunks(localPath) };
 }
 
-/**
- * Returns the content of a small local file, or undefined without reading the file if it is large enough to be
- * streamed.
- */
+/** Returns the content of a small local file. Returns undefined for a large file, which must be streamed instead. */
 export async function loadSmallLocalContent(local: LocalContent): Promise<Buffer | undefined> {
   if ((await getRegularFileSize(local.localPath).catch(() => 0)) > maxInlineBytes) return undefined;
   const content = await loadLocalContent(local);
   return Buffer.isBuffer(content) ? content : undefined;
 }
 
-/** The maximum size, in bytes, of a file that is sent together with the script that installs it. */
+/**
+ * The maximum size, in bytes, of a file that is uploaded in the same request as its install script. Larger files are
+ * streamed.
+ */
 const maxInlineBytes = 32 * 1024;
 
 async function* streamChunks(path: string): AsyncIterable<Buffer> {

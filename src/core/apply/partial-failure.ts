@@ -1,6 +1,6 @@
 /**
- * @module Determines whether a failed step may have left its host partially changed. This information is added to
- * plug-in errors, because Conn3x runs a plug-in's operations and the plug-in cannot see how far they got.
+ * @module Determines whether a failed step may have left its host partially changed. The result is added to errors from
+ * plug-ins, which cannot track this themselves because Conn3x runs their operations for them.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -18,8 +18,8 @@ export interface OperationProgress {
 }
 
 /**
- * Checks whether a step that failed with the given error may have changed its host. A plug-in's script may have failed
- * halfway through.
+ * Checks whether a failed step may have changed its host. For a plug-in, this is assumed as soon as a command has
+ * started, because it may have failed halfway through.
  */
 export const hasTouchedHost = (
   { program }: AnyStepKind,
@@ -28,10 +28,7 @@ export const hasTouchedHost = (
 ): boolean =>
   done > 0 || (error instanceof HostError ? error.started : program !== undefined && beganCommand);
 
-/**
- * Checks whether the operation that failed with the given error may still be running on the host, and so may yet create
- * its object.
- */
+/** Checks whether a remote command may still be running after an error, such as a timeout or a lost connection. */
 export const mayStillBeRunning = (error: unknown): boolean =>
   error instanceof HostError && error.started && ["lost", "closed", "timeout"].includes(error.code);
 

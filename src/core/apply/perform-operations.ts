@@ -1,4 +1,4 @@
-/** @module Runs operations on a host in order. */
+/** @module Runs a step's operations, such as file uploads and scripts, on a host in order. */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -43,7 +43,7 @@ export interface OperationRunState extends OperationProgress {
   readonly stopping?: AbortSignal;
   /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
-  /** Receives the warnings of operations that succeed. */
+  /** Receives warnings from operations that otherwise succeed. */
   readonly note?: DiagnosticCallback;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
@@ -59,10 +59,10 @@ const hideIfQuiet = (isQuiet: boolean, output: string): string =>
  * Runs operations on a host in order, and stops at the first failure.
  * @param progress is updated as operations complete, so that the caller can determine after a failure whether the host
  *   was changed
- * @param onLastQueued is called when the last operation is queued in the fact shell. Later queries run after that
- *   operation, so the caller can send them without waiting for its response.
- * @returns one response for each operation; operations without output return an empty successful response
- * @throws Failure if an operation is refused or fails on the host
+ * @param onLastQueued is called once the last operation is queued in the host's persistent shell. That shell runs
+ *   requests in order, so the caller can send its next query without waiting.
+ * @returns one response for each operation. Operations without output return an empty successful response.
+ * @throws InstanceFailure if an operation is refused or fails on the host
  * @throws HostError if the connection or the host fails
  */
 export async function performOperations(
@@ -114,8 +114,8 @@ export function queueOperations(
 }
 
 /**
- * Returns the responses of a step's operations. It waits for all of them, so that no write is still in progress when a
- * failure is reported.
+ * Returns the responses of a step's operations. It waits for all of them even if one fails, so that the host is not
+ * still being changed when the failure is reported.
  */
 async function collectResponses(
   sent: readonly Promise<CommandResponse | undefined>[],
@@ -282,7 +282,8 @@ export function toRunRequest(operation: Operation, instance?: string): RunComman
     return { script, ...input, ...limit, work: own, ...sharedWorkOption(work) };
   }
   const script = operation.script.text;
-  // A reboot kills every running command, so there is no need to check for a copy left by an earlier run.
+  // Scripts that end the connection, such as a reboot, are not tracked. A reboot kills all processes, so a copy from an
+  // earlier run cannot still be running.
   if (operation.endsConnection) return { script, isBuiltIn: true, ...limit };
   return {
     script,

@@ -1,10 +1,9 @@
 /**
- * @module The preflight check (rule P5). Before the first write to a host, it verifies that the objects to be changed still
- * match the plan. If they do not, the run makes no changes to that host. After the first write, a difference may be
- * caused by an earlier step, so the apply converges from the current state instead.
- *
- * The embedded engine checks all instances of a host at once and sets `checked` in its requests. With external engines,
- * each instance is checked separately until the first write.
+ * @module Checks that a host still matches the plan before an apply first changes it. If it does not, the host is left
+ * untouched (rule P5). The check is skipped after the first change, because an earlier step could then be the cause of
+ * a difference.
+ * The embedded engine checks all resources on a host at once and sets `checked` in its requests. With OpenTofu or
+ * Terraform, each resource is checked just before it is applied, as long as the host has not been changed yet.
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
@@ -21,8 +20,9 @@ import type { AnyStepKind } from "../read/step-facts.ts";
 import { getSshBlock } from "./apply-response.ts";
 
 /**
- * Verifies that the object of an update or delete has not changed since the plan was created.
- * @throws Failure if the host has changed since the plan
+ * Verifies that a resource that is about to be updated or deleted has not changed on the host since the plan was
+ * created.
+ * @throws InstanceFailure if the host has changed since the plan
  */
 export async function assertUnchangedSincePlan(
   context: ProviderContext,
@@ -53,7 +53,7 @@ export async function assertUnchangedSincePlan(
     now: getFields(state),
   });
   if (differing === undefined) return;
-  // Another instance may have started to write during the read.
+  // Another resource may have started to change the host while this one was being read.
   const isUntouched = !context.writes.hasBegun(host);
   const changed = hostChangedError(String(kind.id.of(plainObject(prior))), differing, isUntouched);
   context.writes.refuse(host, changed);
@@ -61,15 +61,18 @@ export async function assertUnchangedSincePlan(
 }
 
 /**
- * Records that the run is about to write to a host. This is the last point at which a failed preflight check of another
- * instance can stop the write.
- * @throws Failure if the host has changed since the plan
+ * Records that the apply is about to change a host. Resources are checked concurrently, so this is the last chance to
+ * stop if another one has found that the plan is out of date.
+ * @throws InstanceFailure if the host has changed since the plan
  */
 export function beginWriting(context: ProviderContext, session: Session): void {
   assertWritesAllowed(context.writes.begin(getHostIdentity(session)));
 }
 
-/** Throws a `InstanceFailureRecord` with the given diagnostic if writes to a host have been refused. */
+/**
+ * Throws `refusal` as an `InstanceFailure` if it is set. It is set when changes to a host are blocked because the plan
+ * is out of date.
+ */
 export function assertWritesAllowed(refusal: Diagnostic | undefined): void {
   if (refusal !== undefined) throw new InstanceFailure(refusal);
 }

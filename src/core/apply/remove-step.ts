@@ -1,6 +1,4 @@
-/**
- * @module Removes the object of an instance from its host.
- */
+/** @module Destroys a step's resource, which may delete the managed file, package or other object from the host. */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -31,8 +29,8 @@ import { waitForEarlierCommands } from "./still-running-commands.ts";
 import { verifyRemoval } from "./verify-object.ts";
 
 /**
- * Removes a step from a host. By default, an object that Conn3x created is deleted and an adopted object is kept. The
- * `on_remove` setting overrides this.
+ * Destroys a step's resource. By default, the managed object, such as a file, is deleted if Conn3x created it and kept
+ * if it already existed. The `on_remove` setting overrides this.
  */
 export async function removeStep(
   context: ProviderContext,
@@ -59,7 +57,7 @@ export async function removeStep(
       context.machines.getId(session),
       assertUnchangedSincePlan(context, kind, session, request),
     ]);
-    // The original machine has been replaced, so the object no longer exists.
+    // The host's machine ID has changed, so this is a different machine and there is nothing to delete.
     if (isAnotherMachine(data, machine)) return deletedResponse(request);
     const removal = { kind, prior, data, request, session };
     const left = await withApplyLock(context, session, kind, prior, () =>
@@ -84,7 +82,10 @@ interface ObjectRemovalRequest {
   readonly session: Session;
 }
 
-/** Deletes an object while its lock is held. Returns a warning if the object had to stay on the host. */
+/**
+ * Deletes a managed object, such as a file, from the host. The caller must hold the step's lock. Returns a warning if
+ * the object had to be kept.
+ */
 async function removeLocked(
   context: ProviderContext,
   { kind, prior, data, request, session }: ObjectRemovalRequest,
@@ -106,8 +107,8 @@ async function removeLocked(
     );
   };
   const first = await decide();
-  // Check again, because the read may have resolved an alias, such as a symlinked path, to an object that another step
-  // has just written.
+  // Check again whether another step has just written this object. Reading the host may have revealed that two paths
+  // refer to the same file through a symlink.
   if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
     return writtenByAnotherWarning(session, kind, prior);
   const hasWaited = await waitForEarlierCommands(session, first, progress);

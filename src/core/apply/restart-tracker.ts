@@ -7,7 +7,7 @@ import type { ServiceRestart, ServiceStart } from "../../resources/framework/kin
 /** The record of service starts, restarts and other changes on each host. */
 export interface RestartTracker {
   /**
-   * Runs `work` and records it as activity on the host.
+   * Runs `work` and records it as a change or a service restart, so that redundant reloads can be detected later.
    * @param renewal the restart or reload that `work` performs, or undefined for any other change
    */
   track<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
@@ -33,9 +33,9 @@ export interface RestartTracker {
 interface HostActivity {
   /** The number of times that a change other than a restart or reload has started or ended. */
   changes: number;
-  /** The change count at the beginning of each service's last restart. */
+  /** For each service, the value of the host's change counter when its last restart began. */
   readonly renewed: Map<string, number>;
-  /** The services that steps have started, each with the change count after its start. */
+  /** The services that steps have started, each with the value of the host's change counter just after it started. */
   readonly started: Map<string, { readonly start: ServiceStart; readonly changes: number }>;
 }
 

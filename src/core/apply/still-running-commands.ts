@@ -16,9 +16,9 @@ export interface RunningCommandCheckOptions {
   readonly instance?: string | undefined;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
-  /** Receives a warning about the earlier command after it has finished. */
+  /** Receives the warning that the step had to wait for a command left running by another run. */
   readonly note: DiagnosticCallback;
-  /** The delay function, which tests replace. */
+  /** The function that sleeps between polls. Tests replace it to avoid real delays. */
   readonly pause?: typeof defaultPause;
 }
 
@@ -32,7 +32,7 @@ const graceSeconds = 15;
  * Waits for commands that an earlier run left running on the host, so that the same command never runs twice
  * concurrently.
  * @returns true if it had to wait, in which case the caller must read the host again
- * @throws Failure if the earlier command exceeds its timeout, or the run is interrupted
+ * @throws InstanceFailure if the earlier command exceeds its timeout, or the run is interrupted
  * @throws HostError if the host cannot be queried
  */
 export async function waitForEarlierCommands(

@@ -1,6 +1,6 @@
 /**
- * @module Determines which setting and dependency changes triggered an update. Resource types use them to choose their
- * operations (rule X5).
+ * @module Determines which changed settings and dependencies caused an update, so that a resource type can decide which
+ * commands to run on the host (rule X5).
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";

@@ -1,4 +1,4 @@
-/** @module Verifies that an object is in the desired state after its operations have run. */
+/** @module Verifies that a managed object, such as a file or package, is in the desired state after an apply. */
 
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -16,7 +16,7 @@ import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-fa
 /**
  * Compares the facts that were read after an apply with the desired settings.
  * @returns the facts, the observed settings and their exact names on the host
- * @throws Failure if the object is unreadable, missing or not in the desired state
+ * @throws InstanceFailure if the object is unreadable, missing or not in the desired state
  */
 export function verifyObject(
   kind: AnyStepKind,
@@ -63,7 +63,9 @@ export function verifyObject(
   return { facts, observed, exact: exactNames(kind, facts, observed) };
 }
 
-/** Returns whether an attribute is sensitive, or is derived from a sensitive setting that is set. */
+/**
+ * Checks whether an attribute is sensitive or is derived from a sensitive setting. Settings that are null do not count.
+ */
 function isSensitive({ attributes }: ResourceSchema, desired: PlainObject, name: string): boolean {
   const { follows = [], reveals = [] } = attributes[name]!;
   return [name, ...follows, ...reveals].some(
@@ -79,7 +81,7 @@ const formatValue = (value: Plain | undefined): string =>
 
 /**
  * Verifies that a removed object no longer exists.
- * @throws Failure if the object still exists or cannot be read
+ * @throws InstanceFailure if the object still exists or cannot be read
  */
 export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: ReadResult<unknown>): void {
   const mismatch = mismatchFailureFactory(kind, prior, after, hideValues);
@@ -109,8 +111,8 @@ const mismatchFailureFactory =
   };
 
 /**
- * Formats the first five differences as sentences without a final full stop. Returns an empty string if values must be
- * hidden.
+ * Formats the first five differences between the host and the configuration for an error message. Returns an empty
+ * string if the values are sensitive.
  */
 const listDifferences = (differences: readonly Difference[], show: Show): string =>
   show(

@@ -13,18 +13,18 @@ import { InstanceFailure } from "../provider-context.ts";
 const maxResponseSeconds = 20;
 
 export interface WaitOptions {
-  /** The signal that is aborted when the run is interrupted. It ends every wait except a wait for a rebooting host. */
+  /** Aborted when the user interrupts the run. This cancels the wait, unless the host is rebooting. */
   readonly stopping?: AbortSignal;
-  /** The delay function, which tests replace. */
+  /** The function that sleeps between polls. Tests replace it to avoid real delays. */
   readonly pause?: typeof defaultPause;
-  /** Whether to omit the last result from messages because it may be sensitive. Defaults to false. */
+  /** Whether to omit the output of the last poll from error messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
 }
 
 /**
  * Polls a host until the operation's query succeeds.
  * @returns the successful response
- * @throws Failure on a timeout, or on an interrupt unless the operation has `reconnect` set
+ * @throws InstanceFailure on a timeout, or on an interrupt unless the operation has `reconnect` set
  * @throws HostError if the host cannot be queried, except for transient errors with `reconnect`
  */
 export async function waitFor(
@@ -54,7 +54,7 @@ export async function waitFor(
 }
 
 /**
- * Sends the query of a wait operation once, and abandons it at the deadline if it hangs.
+ * Polls the host once for the condition being waited on, and gives up at the deadline if the host does not respond.
  * @returns the response, or the error if the failure may be transient
  */
 async function pollOnce(
@@ -78,7 +78,9 @@ async function pollOnce(
   }
 }
 
-/** Limits the timeout of a query, so that the host terminates a user's command when the wait ends. */
+/**
+ * Caps the timeout of a polled command at `seconds`, so that it does not keep running on the host after the wait ends.
+ */
 function withTimeout(probe: Probe, seconds: number): Probe {
   if (probe.type === "script") return probe;
   return { ...probe, timeout: Math.min(probe.timeout ?? seconds, seconds) };

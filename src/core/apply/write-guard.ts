@@ -1,21 +1,22 @@
 /**
- * @module Tracks the hosts that this run has written to, and the hosts on which a failed preflight check forbids writes
- * (rule P5).
+ * @module Tracks which hosts this apply has started to change, and which hosts it must not change because they no
+ * longer match the plan (rule P5).
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
-/** The write status of each host in a run. */
+/** Tracks, for each host, whether the apply has started to change it and whether changes are blocked. */
 export interface HostWriteGuard {
   /**
-   * Records that a write to the host is about to start.
-   * @returns the error that forbids the write, if another instance's preflight check has failed in the meantime
+   * Records that the apply is about to change the host.
+   * @returns an error if changes are blocked because another resource has found that the host no longer matches the
+   *   plan
    */
   begin(host: string): Diagnostic | undefined;
   hasBegun(host: string): boolean;
   /** Forbids writes to the host for the rest of this run. */
   refuse(host: string, reason: Diagnostic): void;
   refusal(host: string): Diagnostic | undefined;
-  /** Resets the status of a host that is being read for a new plan. */
+  /** Clears the record of started and blocked changes for a host. Called when the host is refreshed for a new plan. */
   startOver(host: string): void;
 }
 

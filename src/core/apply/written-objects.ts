@@ -1,6 +1,6 @@
 /**
- * @module Tracks the objects that this process has written, so that one instance does not delete an object that another
- * has just written.
+ * @module Tracks the files, packages and other objects that this process has written, so that destroying one resource
+ * does not delete an object that another resource has just written.
  */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
@@ -9,12 +9,16 @@ import { canonicalId } from "../objects/object-identity.ts";
 import { type CanonicalNames, createCanonicalNames } from "../read/canonical-names.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
-/** The record of the objects that this process has written on each host. */
+/** Tracks the files, packages and other objects that this process has created or updated on each host. */
 export interface WrittenObjects {
-  /** Records that an object was written, together with its new revision. */
+  /**
+   * Records that a step has written an object such as a file. The step's `revision` attribute is stored to identify the
+   * writer.
+   */
   recordWrite(host: string, kind: AnyStepKind, object: PlainObject): void;
   /**
-   * Checks whether another instance, or the replacement of this instance, has written the same object during this run.
+   * Checks whether a different resource instance has written this object, such as a file, during this run. The
+   * replacement of an instance counts as a different instance.
    */
   isWrittenByAnother(host: string, kind: AnyStepKind, object: PlainObject): boolean;
   /** Records that an object was removed from its host. */
@@ -22,11 +26,11 @@ export interface WrittenObjects {
 }
 
 /**
- * Creates an empty record of written objects.
- * @param names the canonical names, which identify an object that has several aliases
+ * Creates an empty tracker for the files and other objects that an apply writes.
+ * @param names resolves aliases, such as symlinked paths, to one canonical name
  */
 export function createWrittenObjects(names: CanonicalNames = createCanonicalNames()): WrittenObjects {
-  /** The revision that was last written for each object key. */
+  /** For each written object, the `revision` attribute of the resource instance that wrote it last. */
   const written = new Map<string, Plain>();
   return {
     recordWrite(host, kind, object) {
@@ -46,7 +50,7 @@ export function createWrittenObjects(names: CanonicalNames = createCanonicalName
 
 /**
  * Returns a unique key made of the host, resource type and object ID. Returns undefined for types such as `command`,
- * which manage no persistent object.
+ * which do not manage a persistent object.
  */
 function objectKey(
   host: string,
@@ -57,7 +61,7 @@ function objectKey(
   const isObject = Object.values(kind.schema.attributes).some(({ identity }) => identity);
   if (!isObject) return undefined;
   const id = typeof object.id === "string" ? object.id : kind.id.of(object);
-  // `join` produces one flat string. A template literal would retain its five parts in memory for each of thousands of
-  // objects.
+  // Use `join` to save memory when there are thousands of keys. It produces a flat string, whereas V8 keeps the parts
+  // of a template literal as separate strings.
   return [host, kind.type, JSON.stringify(canonicalId(id, names))].join(" ");
 }
