@@ -1,4 +1,4 @@
-/** @module Checks that can reject a run even though its configuration is valid. */
+/** @module Defines checks that can stop a run even though the configuration is valid, such as deadlock detection. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
 import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";

@@ -21,7 +21,10 @@ export interface RunOptions extends RunFilterOptions {
   /** The state backend, or the path of a local state file. */
   readonly statePath: StateLocation;
   readonly mode: Plan["mode"];
-  /** Whether to read the hosts before planning. If false, planning reads nothing from hosts (rule C12). */
+  /**
+   * Whether to refresh the state from the hosts before planning. If false, planning does not read from any host (rule
+   * C12).
+   */
   readonly refresh: boolean;
   /** The addresses of instances to replace even if they are up to date (`-replace`). */
   readonly replace?: readonly string[];
@@ -35,13 +38,16 @@ export interface RunOptions extends RunFilterOptions {
   /** The maximum number of instances that are applied concurrently. */
   readonly parallelism: number;
   /**
-   * A saved plan to apply. Its mode, variables and selection override the other options. It is rejected if the state or
-   * the configuration has changed since it was created.
+   * A saved plan to apply. Its mode, variables and filters (such as `-target`) override the other options. The plan is
+   * rejected if the state or the configuration has changed since it was created.
    */
   readonly saved?: SavedPlan;
-  /** Whether the caller may call {@link Run.save}. */
+  /** Whether to record provider responses during planning, so that the plan can be saved to a file. */
   readonly saves?: boolean;
-  /** Aborted by the first Ctrl-C. Running operations finish, and no new ones start. */
+  /**
+   * The signal that is aborted when the user first presses Ctrl-C. Running operations then finish, but new ones are not
+   * started.
+   */
   readonly signal?: AbortSignal;
 }
 

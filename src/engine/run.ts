@@ -39,7 +39,7 @@ import type { StateBackend } from "./state/state-backend.ts";
 import type { StateStore } from "./state/store.ts";
 import { type InstanceFilter, validateSample } from "./validate.ts";
 
-/** A planned run. It holds the state lock from planning until {@link close} is called. */
+/** A run whose planning phase has finished. It holds the state lock until {@link close} is called. */
 export interface PlanApplyRun {
   /** The plan, or undefined if planning failed. */
   readonly plan: Plan | undefined;
@@ -47,9 +47,8 @@ export interface PlanApplyRun {
   /** Applies the plan, and saves the state as each instance completes. Call it at most once. */
   apply(): Promise<ApplyOutcome>;
   /**
-   * Writes the plan to a file that only its owner can read, because it contains sensitive values in clear text. The
-   * method exists only if {@link RunOptions.saves} is set and planning succeeded.
-   *
+   * Writes the plan to a file. Only the owner can read the file, because it contains sensitive values in clear text.
+   * This method is defined only if {@link RunOptions.saves} is set and planning succeeded.
    * @returns the errors, or an empty list on success
    */
   save?(path: string): Promise<readonly Diagnostic[]>;
@@ -169,7 +168,8 @@ async function prepareState(
 }
 
 /**
- * Applies `moved` blocks and `count` changes to the state. A partial run applies only the moves of selected instances.
+ * Moves instances in the state to reflect `moved` blocks and an added or removed `count`. With options such as
+ * `-target`, only the selected instances are moved.
  */
 function applyMoves(
   options: RunOptions,
@@ -211,7 +211,7 @@ const createMoveFilter =
       selection.includes(resource, getInstanceSubject(resources.get(resource)?.resource, resource, key)),
     );
 
-/** Returns a predicate that checks whether the run's selection includes a configured or imported instance. */
+/** Returns a predicate that checks whether options such as `-target` and `-limit` include an instance in the run. */
 function createInstanceFilter(
   options: RunOptions,
   loaded: LoadedConfiguration,

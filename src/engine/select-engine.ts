@@ -1,15 +1,15 @@
 /**
- * @module Selects the engine of a command. No other code distinguishes the embedded engine from the external ones.
+ * @module Chooses whether a command runs on the embedded engine or on OpenTofu or Terraform. The rest of the code uses
+ * the same `Engine` interface for all of them.
  */
 import { embeddedEngine } from "./embedded-engine.ts";
 import type { Engine } from "./engine.ts";
 import { createExternalEngine } from "./external/external-engine.ts";
 
 /**
- * Returns the engine that `-engine` or else `CONN3X_ENGINE` names. The default is the embedded engine. No program is
- * started and no file is read until a method of the result is called.
- *
- * @param option the value of `-engine`: `embedded`, or the name or path of OpenTofu or Terraform
+ * Returns the engine specified by `-engine`, falling back to `CONN3X_ENGINE` and then to the embedded engine. This does
+ * not start any program or read any file.
+ * @param option the value of `-engine`: `embedded`, or the name or path of an OpenTofu or Terraform executable
  */
 export function selectEngine(option: string | undefined, environment: NodeJS.ProcessEnv): Engine {
   const name = option ?? environment.CONN3X_ENGINE ?? "";

@@ -32,7 +32,7 @@ import { setUnappliedValue } from "./unapplied-instances.ts";
 export async function planResources(planning: PlanningState, problems: DiagnosticCollector): Promise<void> {
   const started = new Map<string, Promise<void>>();
   for (const [address, resource] of planning.loaded.resources) {
-    // A data source can be read now only if none of its dependencies changes, so all of them must be planned first.
+    // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
     const before = needed.map((reference) => started.get(reference));
     started.set(
@@ -106,8 +106,8 @@ async function planResource(
 }
 
 /**
- * Returns the instances that this run targets. Reports an error and returns undefined if one of them refers to an
- * excluded instance that is not in the state yet.
+ * Returns the instances that options such as `-target` select. Reports an error and returns undefined if a selected
+ * instance refers to an excluded instance that is not in the state yet.
  */
 function selectInstances(
   planning: PlanningState,

@@ -32,16 +32,16 @@ export interface PlannedInstance {
   /** The existing object, or undefined if the object does not exist yet. */
   readonly existing: RefreshedInstance | undefined;
   /**
-   * The private data to use when the instance is planned again during apply. It comes from the existing object or from
-   * an interrupted create.
+   * The provider's private data, which is passed back when the instance is planned again during apply. It comes from
+   * the existing object or from an interrupted create.
    */
   readonly priorPrivate: Uint8Array;
-  /** Whether an interrupted run had started to change the stored object. */
+  /** Whether an earlier apply was interrupted while updating this object, which may have left it partly changed. */
   readonly unsettled: boolean;
   readonly self: InstanceBindings;
-  /** The configured object without marks, or null for a deletion. */
+  /** The instance's evaluated configuration with sensitivity marks removed, or null for a deletion. */
   readonly config: PackedValue;
-  /** The planned object without marks, or null for a deletion. */
+  /** The planned attribute values with sensitivity marks removed, or null for a deletion. */
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;
   /** The paths in the planned object that the configuration or the schema marks as sensitive. */
@@ -54,13 +54,13 @@ export interface PlannedInstance {
    * resolves to `/run/x`.
    */
   readonly realNames?: RealNames;
-  /** The names of the settings that are reverted whenever they drift. */
+  /** The names of the settings that an apply restores to their configured values if they drift on the host. */
   readonly wanted?: ReadonlySet<string>;
   /** True if the object is to be created and its host was unreachable during planning. */
   readonly unseen?: boolean;
   /**
-   * The plan-time result of the instance's conditions. It is absent if the resource has no conditions or they were not
-   * evaluated.
+   * The result of checking the instance's preconditions and postconditions during planning. It is absent if no
+   * conditions were evaluated.
    */
   readonly conditions?: CheckResult;
 }
@@ -68,7 +68,7 @@ export interface PlannedInstance {
 /** The plan for one instance of a data source. */
 export interface PlannedDataSourceRead {
   readonly instance: PlannedInstance;
-  /** The marked result of the read, or undefined if the read is deferred until apply. */
+  /** The data that was read, with sensitive values marked. It is undefined if the read is deferred until apply. */
   readonly object: Value | undefined;
 }
 
@@ -158,7 +158,7 @@ const pathList = (marks: readonly MarkedPath[]): string =>
     .sort()
     .join("\n");
 
-/** Restores the marks on the values in a decision, because the provider returns them unmarked. */
+/** Marks the sensitive values in the provider's diff (edits and drift), because the provider returns them unmarked. */
 function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decision {
   if (marks.length === 0 || decision.edits.length + decision.drift.length === 0) return decision;
   const mask = (change: Decision["edits"][number]) => ({
@@ -169,7 +169,10 @@ function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decisio
   return { ...decision, edits: decision.edits.map(mask), drift: decision.drift.map(mask) };
 }
 
-/** Applies an object's marks to the value that is located at `path` within that object. */
+/**
+ * Copies the sensitivity marks of an object to one of its nested values. `path` is the location of `value` in the
+ * object.
+ */
 function applyMarksAtPath(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
   const inside = marks
     .filter((mark) => mark.path.length > path.length && isWithinPath(mark.path, path))

@@ -1,4 +1,4 @@
-/** @module Combines the decisions for all instances into the displayed plan and the data needed to apply it. */
+/** @module Combines the planned actions of all instances into the displayed plan and the data needed to apply it. */
 
 import {
   keepObject,
@@ -33,7 +33,7 @@ export interface PlanningResult {
   readonly plan: Plan;
   readonly refreshed: RefreshedInstances;
   readonly moves: MovedInstancesByAddress;
-  /** The refreshed objects whose creation an earlier run started but did not finish. */
+  /** The objects that an interrupted apply had started to create, as they were found on the hosts. */
   readonly interruptedCreates: RefreshedInstances;
   /** The refreshed deposed objects that earlier runs left behind. */
   readonly deposed: readonly RefreshedInstance[];
@@ -46,8 +46,8 @@ export interface PlanningResult {
   readonly unappliedNotifiers: readonly InstanceToPlan[];
   readonly expansions: ReadonlyMap<string, InstanceExpansion>;
   /**
-   * The host schedules by circuit name. Circuits that use the default order and failure policy without a rollout have
-   * no entry.
+   * The order and batches in which hosts are applied, keyed by the name of the `circuit` block. A block has no entry if
+   * it uses the default order and failure policy and does not configure a rollout.
    */
   readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
   /**
@@ -57,7 +57,7 @@ export interface PlanningResult {
   readonly forgotten: ReadonlySet<string>;
 }
 
-/** Assembles the planning result from the decisions for the individual instances. */
+/** Builds the complete plan from the planned actions of the individual instances. */
 export function assemblePlan(
   planning: PlanningState,
   deletes: readonly PlannedInstance[],
@@ -129,7 +129,10 @@ export function assemblePlan(
   };
 }
 
-/** Converts newly planned instances to a plan fragment, before the whole plan is complete. Replacements are omitted. */
+/**
+ * Converts newly planned instances to changes that can be displayed while planning is still in progress. Replacements
+ * are omitted.
+ */
 export function toPlanPart(
   planning: PlanningState,
   instances: readonly PlannedInstance[],
@@ -162,7 +165,7 @@ function withDependants(
   return addresses === undefined ? change : { ...change, dependants: addresses };
 }
 
-/** Changes the decision so that the object stays on the host if another instance also manages it. */
+/** Adjusts a planned delete or replace so that the object stays on the host if another instance also manages it. */
 function keepIfShared(
   instance: PlannedInstance,
   shared: ReadonlyMap<string, ObjectRetentionReason>,

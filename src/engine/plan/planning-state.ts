@@ -31,8 +31,8 @@ export interface PlanningOptions {
   /** The objects whose creation an earlier run started but did not finish. */
   readonly interruptedCreates: ReadonlyMap<string, StateResource>;
   /**
-   * Checks whether an earlier run was interrupted while changing an instance. It takes the address under which the
-   * instance is stored.
+   * Checks whether an earlier apply was interrupted while updating an instance. For a moved instance, pass its old
+   * address.
    */
   readonly isUnsettled: (resource: string, key: InstanceKey) => boolean;
   /** The configurations that were evaluated and validated before any host was read, indexed by instance address. */
@@ -50,12 +50,12 @@ export interface PlanningOptions {
 /** The planner's inputs together with the results that have been collected so far. */
 export interface PlanningState extends Omit<PlanningOptions, "interruptedCreates"> {
   readonly refreshed: RefreshedInstances;
-  /** The refreshed objects whose creation an earlier run started but did not finish. */
+  /** The objects that an interrupted apply had started to create, as they were found on the hosts. */
   readonly interruptedCreates: RefreshedInstances;
   /** The old objects that have been replaced but not yet deleted. */
   readonly deposed: readonly RefreshedInstance[];
   readonly window: HostConcurrencyLimiter;
-  /** Interns logins, so that instances with equal logins share one value. */
+  /** Deduplicates SSH connection settings to save memory, so that instances with identical settings share one copy. */
   readonly share: ValueInterner;
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;

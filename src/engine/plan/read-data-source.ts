@@ -11,10 +11,9 @@ import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts"
 import { markedObject } from "./planned-instance.ts";
 
 /**
- * Evaluates and reads a data source instance, and checks its conditions.
- *
- * @returns the diagnostics and the marked object. The object is absent after an error, or if the configuration is
- *   partly unknown.
+ * Evaluates and reads a data source instance, and checks its preconditions and postconditions.
+ * @returns the diagnostics and the data, with sensitive values marked. The data is absent after an error, or if the
+ *   configuration contains unknown values.
  */
 export async function readData(
   { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,

@@ -21,8 +21,8 @@ import type { PlannedInstance } from "./planned-instance.ts";
 import type { PlanningState } from "./planning-state.ts";
 
 /**
- * Returns the reason for replacing an existing instance if one of its triggers fires, and undefined otherwise.
- *
+ * Returns the reason for replacing an instance if a resource in its `replace_triggered_by` list changes, and undefined
+ * otherwise.
  * @param self the values of `each` and `count` for the instance
  */
 export function evaluateReplaceTriggers(
@@ -51,7 +51,9 @@ export function evaluateReplaceTriggers(
   };
 }
 
-/** Returns the referenced instances whose planned changes fire a trigger. */
+/**
+ * Returns the instances that a `replace_triggered_by` entry refers to and whose planned changes force the replacement.
+ */
 function findTriggeringInstances(
   { path, expression, key: written }: ReplaceTrigger,
   address: string,
@@ -72,7 +74,10 @@ function findTriggeringInstances(
   });
 }
 
-/** Evaluates the instance key of a trigger. Reports an error and returns undefined if the key is invalid or unknown. */
+/**
+ * Evaluates the instance key in a `replace_triggered_by` reference, such as `each.key` in `a.b[each.key]`. Reports an
+ * error and returns undefined if the key is invalid or unknown.
+ */
 function evaluateTriggerKey(
   { key, expression }: ReplaceTrigger,
   scope: Scope,

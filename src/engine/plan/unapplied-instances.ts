@@ -12,7 +12,10 @@ import { subjectFromAddress } from "../step-address.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
-/** Tracks the instances that are not selected and have never been applied, and therefore have no attribute values. */
+/**
+ * Tracks the instances that are excluded from this run and have never been applied, so their attributes cannot be
+ * referenced.
+ */
 export class UnappliedInstances {
   /** The instances, indexed by resource address and then by host. */
   readonly #instances = new Map<string, Map<string | undefined, InstanceToPlan[]>>();
@@ -59,8 +62,8 @@ export class UnappliedInstances {
 }
 
 /**
- * Gives an unapplied instance a placeholder value for handlers to evaluate, in which `applied` is false and `revision`
- * is null.
+ * Sets a placeholder value for an excluded step that has never been applied, so that the handlers it notifies can still
+ * be evaluated. The placeholder has `applied = false` and a null `revision`, so it does not trigger them.
  */
 export const setUnappliedValue = (values: ResourceValueStore, { loaded, key }: InstanceToPlan): void =>
   values.set(loaded.resource.address, key, unappliedValue(loaded.type));
@@ -77,7 +80,10 @@ function unappliedValue({ objectType }: ResourceTypeInfo): Value {
   );
 }
 
-/** A stored instance that was removed from the configuration, but whose deletion is not selected in this run. */
+/**
+ * An instance that was removed from the configuration but stays in the state, because options such as `-target` exclude
+ * it from this run.
+ */
 export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before">;
 
 /**

@@ -12,13 +12,13 @@ const isEphemeral = ({ variables }: VariableDeclarations, name: string): boolean
   variables.get(name)?.ephemeral === true;
 
 export interface SavedPlanVariables {
-  /** The inputs that a saved plan may store. */
+  /** The values of the non-ephemeral input variables, which are safe to store in a plan file. */
   readonly variables: readonly VariableInput[];
   /** The names of the ephemeral variables that were set when the plan was created. */
   readonly ephemeral: readonly string[];
 }
 
-/** Returns the inputs to store in a saved plan. Only the names of ephemeral variables are kept. */
+/** Returns the input variables to store in a plan file. For ephemeral variables, only the names are stored. */
 export const getInputsToSave = (
   inputs: readonly VariableInput[],
   declared: VariableDeclarations,
@@ -28,10 +28,9 @@ export const getInputsToSave = (
 });
 
 /**
- * Combines the inputs of a saved plan with the current values of its ephemeral variables. Reports an error for an
- * ephemeral variable that was set in only one of the two runs.
- *
- * @param current all current inputs, of which only the ephemeral ones are used
+ * Combines the variable values in a saved plan with the ephemeral values supplied for the apply. Returns an error for
+ * each ephemeral variable that was set for the plan but not for the apply, or vice versa.
+ * @param current the variable values supplied for the apply. Only the ephemeral ones are used.
  */
 export function mergeEphemeralInputs(
   { variables, ephemeral }: SavedPlanVariables,
@@ -51,7 +50,10 @@ export function mergeEphemeralInputs(
   };
 }
 
-/** Returns the inputs for displaying a saved plan, with unknown values for its ephemeral variables. */
+/**
+ * Returns the variable values to use when displaying a saved plan. Ephemeral variables are not saved, so they are
+ * treated as unknown.
+ */
 export const getInputsForDisplay = ({
   variables,
   ephemeral,

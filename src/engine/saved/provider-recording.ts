@@ -101,8 +101,8 @@ function serializeCall(provider: Provider, one: ProviderCall): RecordedResponse 
 }
 
 /**
- * Wraps a provider to serve read, plan and import requests from recorded responses. A request without a recording means
- * that an input has changed, and yields a stale-plan error.
+ * Wraps a provider so that it replays the responses recorded in a saved plan. If a request was not recorded, an input
+ * must have changed since planning, so the request fails with a "Saved plan is stale" error.
  */
 export function createReplayingProvider(
   provider: Provider,
@@ -149,7 +149,7 @@ export function createReplayingProvider(
 }
 
 function withStoredCodes(answer: unknown): unknown {
-  // Every kind of recorded response has diagnostics.
+  // The cast is safe because every response type has a `diagnostics` field.
   const response = answer as Pick<ReadResponse, "diagnostics">;
   return { ...response, diagnostics: response.diagnostics.map(withStoredCode) };
 }
@@ -166,7 +166,7 @@ const readKey = ({ type, current, private: privateData, login }: ReadRequest): s
     login === undefined ? null : serializeValue(login),
   ]);
 
-/** Hashes a plan request. Write-only attributes are excluded, because not even their hashes may be stored. */
+/** Hashes a plan request. Write-only attributes are excluded, because they must never be saved, even as a hash. */
 const planKey = (
   { schema }: Provider,
   { type, prior, config, priorPrivate, unsettled = false }: PlanRequest,

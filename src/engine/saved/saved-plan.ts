@@ -30,7 +30,7 @@ export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
 }
 
 export interface SavedPlan {
-  /** The identity of the state from which the plan was created. */
+  /** Identifies the state that the plan was created from, so that a stale plan can be detected. */
   readonly state: StateIdentity;
   readonly configuration: string;
   readonly options: SavedPlanOptions;
@@ -46,7 +46,10 @@ export const pluginChecksums = (): string =>
     .sort()
     .join();
 
-/** Returns the SHA-256 hash of all files of a configuration and its modules, and of the plug-in checksums. */
+/**
+ * Returns a SHA-256 hash that covers all configuration files, including those in child modules, and the plug-in
+ * checksums. It is used to detect a stale plan.
+ */
 export function configurationDigest(configuration: Configuration): string {
   const hash = createHash("sha256");
   const add = ({ files, modules }: Configuration): void => {

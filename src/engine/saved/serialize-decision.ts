@@ -1,4 +1,7 @@
-/** @module Serializes decisions for saved plans. Values are encoded as base64 MessagePack that includes their types. */
+/**
+ * @module Serializes the planned action and diff of a resource instance for a plan file. Values are encoded with their
+ * types as base64 MessagePack.
+ */
 import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../values/msgpack/msgpack.ts";
@@ -25,8 +28,8 @@ const deserializeChange = ({ path, before, after }: ReturnType<typeof serializeC
 });
 
 /**
- * Serializes the existing object that a create adopts. Sensitive values are replaced with unknown values, so that they
- * are never written to the file.
+ * Serializes an object that already exists on the host and will be adopted instead of created. Sensitive values are
+ * replaced with unknown values, so that they are not written to the plan file.
  */
 function serializeExisting(existing: Value) {
   const { value, paths } = unmarkDeep(existing);
@@ -46,7 +49,7 @@ const deserializeExisting = ({ value, hidden }: ReturnType<typeof serializeExist
     hidden.map(({ path, marks }) => ({ path, marks: new Set(marks) })),
   );
 
-/** Converts a decision to JSON-serializable data. */
+/** Converts the planned action and diff of a resource instance to JSON-serializable data. */
 export const serializeDecision = ({ existing, ...decision }: Decision) => ({
   ...decision,
   ...(existing === undefined ? {} : { existing: serializeExisting(existing) }),

@@ -9,7 +9,10 @@ import { isFacts, type SelectableResource } from "./selectable-resources.ts";
 import { byAddress, byStep, byTag, matchesAllInstances, type SelectionFilter } from "./selection-filters.ts";
 import type { RunFilterOptions } from "./selection-options.ts";
 
-/** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
+/**
+ * The data needed to decide which instances a run includes: options such as `-target`, and the resources and hosts that
+ * they can match.
+ */
 export interface SelectionContext {
   readonly names: Required<RunFilterOptions>;
   readonly candidates: readonly SelectableResource[];
@@ -21,7 +24,7 @@ export interface SelectionContext {
 interface ExcludedInstances {
   /** The resources whose instances are all excluded. */
   readonly resources: ReadonlySet<SelectableResource>;
-  /** Checks whether an instance of any other resource is excluded. */
+  /** Checks whether an individual instance is excluded. Use it for resources that are not listed in `resources`. */
   readonly matches: SelectionFilter["matches"];
 }
 
@@ -42,7 +45,10 @@ export function computeExclusions(context: SelectionContext): ExcludedInstances 
 const getExclusionRelation = ({ destroys, relations }: SelectionContext): RelatedResourcesLookup =>
   destroys ? relations.used : relations.users;
 
-/** Returns the steps and addresses that `-exclude` matches, and the resources to which the exclusion propagates. */
+/**
+ * Returns the resources that `-exclude` matches by step name or address, plus their dependents (or their dependencies
+ * in a destroy run).
+ */
 function computeStepExclusions(context: SelectionContext): ExcludedInstances {
   const { names, candidates } = context;
   const criteria = [byAddress(names.exclude), byStep(names.exclude)];
@@ -60,8 +66,8 @@ function computeStepExclusions(context: SelectionContext): ExcludedInstances {
 }
 
 /**
- * Determines which instances to exclude when a host is excluded or skipped. Circuits that target the host still run on
- * their other hosts. Any other resource that depends on that host is excluded entirely.
+ * Determines which instances to exclude when a host is excluded or skipped. Steps that target the host still run on
+ * their other hosts. A resource that does not target the host, but refers to such a step, is excluded entirely.
  */
 function computeHostExclusions(context: SelectionContext): ExcludedInstances {
   const { names, candidates, inventory } = context;
@@ -87,8 +93,8 @@ function computeHostExclusions(context: SelectionContext): ExcludedInstances {
 }
 
 /**
- * Also excludes handlers whose notifying steps are all excluded, and skips fact gathering if no remaining resource uses
- * the facts.
+ * Extends the set of excluded resources with those that are no longer needed: handlers that only excluded steps notify,
+ * and fact gathering if only excluded resources use the facts.
  */
 function addUnusedResources(
   omitted: readonly SelectableResource[],

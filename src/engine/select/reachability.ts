@@ -1,14 +1,21 @@
-/** @module Defines the relations between resources, and computes the resources that are reachable through them. */
+/**
+ * @module Follows references, ordering and handler notifications between resources, to find the additional resources
+ * that options such as `-target` and `-exclude` affect.
+ */
 import { createDependencyResolver } from "../state/stored-dependencies.ts";
 import type { SelectableResource, StoredResources } from "./selectable-resources.ts";
 
 export type AllOrNamedHosts = "all" | readonly string[];
 
-/** A function that returns the resources that are related to a given resource. */
+/**
+ * Returns a resource's neighbours in the dependency graph, such as its dependencies or the handlers that it notifies.
+ */
 export type RelatedResourcesLookup = (from: SelectableResource) => readonly SelectableResource[];
 
 export interface ResourceRelations {
-  /** Returns all resources that precede a resource, according to the configuration or the state. */
+  /**
+   * Returns all resources that must be applied before the given resource, according to the configuration or the state.
+   */
   readonly earlier: RelatedResourcesLookup;
   readonly later: RelatedResourcesLookup;
   /** Returns the resources whose values a resource refers to. */
@@ -20,8 +27,7 @@ export interface ResourceRelations {
 }
 
 /**
- * Builds the relations between resources.
- *
+ * Builds lookup functions for the dependencies, references and handler notifications between resources.
  * @param candidates the resources, keyed by address
  */
 export function buildRelations(
@@ -45,8 +51,8 @@ export function buildRelations(
   const notifiers: RelatedResourcesLookup = ({ configured }) => all(configured?.notifiers);
   const notified = invertRelation(notifiers, candidates);
   const later = invertRelation(earlier, candidates);
-  // A deleted step's `notify` list is no longer in the configuration, so include all handlers of its circuit. A handler
-  // still runs only if the step used to notify it.
+  // The `notify` list of a deleted step is no longer available, so select every handler in the same `circuit` block. A
+  // selected handler still runs only if the step used to notify it.
   const handlersAfter: RelatedResourcesLookup = ({ circuit, role }) =>
     [...candidates.values()].filter(
       (one) =>
@@ -62,7 +68,10 @@ export function buildRelations(
   };
 }
 
-/** Returns the inverse of a relation, which is computed on first use. */
+/**
+ * Returns a lookup that follows graph edges in reverse, for example from a resource to its dependents. The reverse
+ * index is built on first use.
+ */
 function invertRelation(
   relation: RelatedResourcesLookup,
   candidates: ReadonlyMap<string, SelectableResource>,
@@ -77,14 +86,17 @@ function invertRelation(
   };
 }
 
-/** A set of reachable resources, each on specific hosts or on all hosts. */
+/**
+ * The resources that are found by following dependency edges from a starting set, and the hosts on which each resource
+ * is affected.
+ */
 export class ReachableResources {
   readonly #hosts = new Map<SelectableResource, "all" | Set<string>>();
 
   /**
-   * Traverses the dependency graph from the `seeds`, which are not themselves included unless an edge leads to them.
-   * Within a circuit, a dependency applies only to the same hosts. A dependency on another circuit applies to all of
-   * its hosts.
+   * Traverses the dependency graph from `seeds`. A seed is included in the result only if an edge leads to it. An edge
+   * between steps in the same `circuit` block links instances on the same host, whereas an edge to another block
+   * includes all of that block's hosts.
    */
   constructor(
     seeds: Iterable<readonly [SelectableResource, AllOrNamedHosts]>,
@@ -98,13 +110,16 @@ export class ReachableResources {
     }
   }
 
-  /** Checks whether a resource is reachable on a host, or on all hosts if `host` is undefined. */
+  /**
+   * Checks whether following the dependency edges led to a resource on the given host. If `host` is undefined, the
+   * resource must be included on all hosts.
+   */
   has(candidate: SelectableResource, host: string | undefined): boolean {
     const hosts = this.#hosts.get(candidate);
     return hosts === "all" || (host !== undefined && hosts?.has(host) === true);
   }
 
-  /** Adds hosts to a resource, and returns the hosts that were not already present. */
+  /** Records that a resource is included on the given hosts, and returns the hosts that were newly added. */
   #add(candidate: SelectableResource, hosts: AllOrNamedHosts): AllOrNamedHosts {
     const known = this.#hosts.get(candidate) ?? new Set<string>();
     if (known === "all") return [];

@@ -1,7 +1,6 @@
 /**
- * @module Warns about `run_once` steps that will not run on any host, because their host is not selected or their
- * `when` is false on it. Ansible moves such a task to the first selected host. In Conn3x the step keeps its host, and
- * the plan shows a warning.
+ * @module Warns if a `run_once` step will not run at all, because its assigned host is excluded from the run or its
+ * `when` condition is false there. Unlike Ansible, Conn3x does not move the step to the first selected host.
  */
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -21,8 +20,8 @@ import type { Plan } from "../plan.ts";
 import { mayLeaveGaps, type RunFilterOptions } from "./selection-options.ts";
 
 /**
- * Returns warnings for the `run_once` steps that will not run, in circuits with planned changes. This works for any
- * engine.
+ * Returns a warning for each `run_once` step that will be skipped even though its `circuit` block has planned changes.
+ * The plan may come from the embedded engine, OpenTofu or Terraform.
  */
 export function runOnceWarnings(
   { mode, changes }: Plan,

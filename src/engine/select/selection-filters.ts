@@ -9,7 +9,7 @@ import type { SelectableResource } from "./selectable-resources.ts";
 import { createStepMatcher } from "./step-pattern.ts";
 
 export interface SelectionFilter {
-  /** Returns the hosts on which instances of a resource can match. */
+  /** Returns the hosts on which this filter may match instances of the resource. */
   hosts(candidate: SelectableResource): AllOrNamedHosts;
   matches(candidate: SelectableResource, subject: InstanceIdentity): boolean;
 }
@@ -61,7 +61,7 @@ export const allOf = (criteria: readonly SelectionFilter[]): SelectionFilter => 
   matches: (candidate, subject) => criteria.every((one) => one.matches(candidate, subject)),
 });
 
-/** Checks whether all instances of a resource match a criterion, regardless of their keys. */
+/** Checks whether a filter matches every instance of a resource, regardless of the instance key. */
 export const matchesAllInstances = (criterion: SelectionFilter, candidate: SelectableResource): boolean =>
   criterion.matches(
     candidate,

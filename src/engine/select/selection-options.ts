@@ -8,7 +8,7 @@ import { stripPatternPrefix } from "../evaluate/hosts/host-pattern.ts";
 export interface RunFilterOptions {
   /** The addresses of modules, resources or instances to select. As in OpenTofu, their dependencies are included. */
   readonly target?: readonly string[];
-  /** The names of circuits to select, together with their dependencies. */
+  /** The names of the `circuit` blocks to run (`-circuit`). Their dependencies are also included. */
   readonly circuit?: readonly string[];
   /**
    * Patterns that select steps, handlers and modules, such as `web/nginx/site` or `conf*`. The resources that they
@@ -27,18 +27,21 @@ export interface RunFilterOptions {
   /** Patterns that select hosts and groups, such as `web*`, `!db1` or `&canary`. */
   readonly limit?: readonly string[];
   /**
-   * The unreachable hosts to exclude because of `on_unreachable = "skip"`. This is not a flag: `skipUnreachableHosts`
-   * sets it.
+   * The unreachable hosts to exclude because of `on_unreachable = "skip"`. It is set by `skipUnreachableHosts`, not by
+   * a command-line flag.
    */
   readonly skipped?: readonly string[];
   /**
-   * Whether `step` and `tags` also select everything that precedes the matching steps and handlers. The default is
-   * false.
+   * Whether `-step` and `-tags` also include all earlier steps, in addition to the matching steps and handlers. The
+   * default is false.
    */
   readonly withEarlier?: boolean;
 }
 
-/** Extracts the selection options from a larger options object, and fills in their defaults. */
+/**
+ * Extracts the filter options (`-target`, `-limit` and so on) from a larger options object, and fills in their
+ * defaults.
+ */
 export const normalizeSelection = (options: RunFilterOptions): Required<RunFilterOptions> => ({
   target: options.target ?? [],
   circuit: options.circuit ?? [],
@@ -51,7 +54,7 @@ export const normalizeSelection = (options: RunFilterOptions): Required<RunFilte
   withEarlier: options.withEarlier ?? false,
 });
 
-/** Checks whether any selection option restricts the run. */
+/** Checks whether an option such as `-target`, `-tags` or `-limit` restricts the run. */
 export const isSelective = (names: RunFilterOptions): boolean =>
   Object.values(normalizeSelection(names)).some((list) => Array.isArray(list) && list.length > 0);
 

@@ -29,17 +29,17 @@ import {
 import { checkSelectionNames, type SelectableInstance } from "./unmatched-filters.ts";
 
 export interface InstanceSelection {
-  /** Whether the selection can exclude any instance. */
+  /** Whether an option such as `-target` or `-limit` restricts the run to part of the configuration. */
   readonly isPartial: boolean;
   includes(resource: string, subject: InstanceIdentity): boolean;
   /**
-   * Returns errors for values of options such as `-target` that matched nothing. Call it after passing all instances to
-   * {@link includes}.
+   * Returns an error for each filter value that did not match anything, such as a misspelled `-target` address. Call
+   * this method after passing all instances to {@link includes}.
    */
   unknownNames(): readonly Diagnostic[];
   /**
-   * Counts the selected steps and hosts among the instances tested so far. Returns undefined if the selection is not
-   * partial.
+   * Counts how many steps and hosts the run includes, based on the instances passed to {@link includes} so far. Returns
+   * undefined if the run is not filtered by an option such as `-target`.
    */
   coverage(): SelectionCoverage | undefined;
   /** Marks a plan as partial: records how many steps and hosts it covers, and moves excluded instances to `leftOut`. */
@@ -55,9 +55,8 @@ const fullSelection: InstanceSelection = {
 };
 
 /**
- * Creates the selection for a run.
- *
- * @param known the hosts and their groups, if the caller has more information than the configuration alone provides
+ * Creates the filter that decides which instances a run includes, based on options such as `-target` and `-limit`.
+ * @param known the hosts and their groups. By default, they are derived from the configuration.
  */
 export function createSelection(
   options: RunFilterOptions,
@@ -122,8 +121,8 @@ export function registerConfiguredInstances(selection: InstanceSelection, loaded
 }
 
 /**
- * Returns a predicate that checks whether an instance is selected. An explicit exclusion wins over inclusion as a
- * dependency.
+ * Returns a predicate that checks whether the run includes an instance. An explicitly excluded instance stays excluded
+ * even if a targeted resource depends on it.
  */
 function createSelectionPredicate(context: SelectionContext): SelectionFilter["matches"] {
   const { names, candidates, inventory } = context;
@@ -132,7 +131,8 @@ function createSelectionPredicate(context: SelectionContext): SelectionFilter["m
     ...(target.length === 0 ? [] : [byAddress(target)]),
     ...(circuit.length === 0 ? [] : [byCircuit(circuit)]),
     ...(step.length === 0 ? [] : [byStep(step)]),
-    // Destroying the steps with one tag must not also destroy the steps tagged "always".
+    // As in Ansible, `-tags` also selects steps tagged "always". A destroy run is the exception, because it would
+    // delete them unexpectedly.
     ...(tags.length === 0 ? [] : [byTag(context.destroys ? tags : [...tags, "always"])]),
   ];
   const named = allOf(criteria);
@@ -146,7 +146,8 @@ function createSelectionPredicate(context: SelectionContext): SelectionFilter["m
   );
   return (candidate, subject) => {
     const { host } = subject;
-    // `-limit` does not apply to data sources, because they have no circuit host and no stored value to fall back on.
+    // `-limit` does not apply to data sources, because they do not belong to an inventory host and have no value in the
+    // state to fall back on.
     const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
     if (isLimited && (host === undefined || !isHostSelected(limit, host, inventory.groupsOf(host))))
       return false;

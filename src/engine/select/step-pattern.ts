@@ -5,7 +5,10 @@
 import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";
 import { splitOutsideQuotes } from "./selection-options.ts";
 
-/** The path of a step or handler: its circuit, the enclosing modules from outermost to innermost, and its own name. */
+/**
+ * The path of a step or handler, such as `web/nginx/site`. It consists of the name of the `circuit` block, any
+ * enclosing modules, and the name of the step or handler.
+ */
 export type StepPath = readonly {
   readonly name: string;
   /** The key with its brackets and quotes, such as `["blog"]`, or an empty string if the segment has no key. */
@@ -20,10 +23,9 @@ export const parseStepPath = (text: string): StepPath =>
   });
 
 /**
- * Creates a matcher for a `-step` pattern. For example, `nginx/site` matches the step `web/nginx/site`. A pattern that
- * matches only the circuit name is not a match, because a step often has the same name as its circuit.
- *
- * @returns a predicate. Its `anyOwnKey` argument makes it ignore the step's `for_each` key.
+ * Creates a matcher for a `-step` pattern. For example, `nginx/site` matches the step `web/nginx/site`. Matching only
+ * the first segment (the `circuit` block's name) does not count, because a step often has the same name as that block.
+ * @returns a predicate, which ignores the step's `for_each` key if `anyOwnKey` is true
  */
 export function createStepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolean) => boolean {
   const parts = parseStepPath(pattern);

@@ -1,6 +1,6 @@
 /**
- * @module Reports selection options that match nothing. They are errors, because a misspelled name would make a run
- * apply too little or too much.
+ * @module Reports an error if a value of `-target`, `-tags` or a similar option does not match anything. Otherwise a
+ * typo would silently apply too little or too much.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isHostSelected, numberRangeHint } from "../evaluate/hosts/host-pattern.ts";
@@ -81,7 +81,10 @@ export function checkSelectionNames(
   ];
 }
 
-/** Returns the step paths to suggest for a pattern, shortened to the pattern's number of segments. */
+/**
+ * Returns "did you mean" candidates for an unmatched `-step` pattern. Each step path is shortened to the same number of
+ * segments as the pattern.
+ */
 function listStepSuggestions(pattern: string, candidates: readonly SelectableResource[]): readonly string[] {
   const parts = pattern.split("/").length;
   return candidates.flatMap(({ path }) =>
@@ -89,7 +92,7 @@ function listStepSuggestions(pattern: string, candidates: readonly SelectableRes
   );
 }
 
-/** Returns errors for `-limit` patterns that match no host, either individually or in combination. */
+/** Returns an error if a `-limit` pattern does not match any host, or if the patterns together exclude every host. */
 export function checkLimitPatterns(
   patterns: readonly string[],
   hosts: readonly string[],

@@ -11,8 +11,7 @@ import { asArray, isJsonObject } from "../../values/json/json-tree.ts";
 import { compareText } from "../../values/set-order.ts";
 
 /**
- * The result of a `check` block, or of the conditions of a variable, output or resource instance, in one module
- * instance.
+ * The result of evaluating one `check` block, or the custom conditions of one variable, output or resource instance.
  */
 export interface CheckResult {
   readonly kind: (typeof checkKinds)[number];
@@ -34,8 +33,8 @@ export type CheckableObject = Pick<CheckResult, "kind" | "address">;
 /** The aggregate check result of one `check` block, variable, output or resource across all of its instances. */
 export interface AggregateCheckResult extends CheckableObject, Pick<CheckResult, "status"> {
   /**
-   * The result for each instance. Empty if the object has no instances, or if it was not evaluated and its status is
-   * `unknown`.
+   * The result for each instance. The list is empty if the checked object has no instances or was not evaluated (status
+   * `unknown`).
    */
   readonly instances: readonly CheckResult[];
 }

@@ -27,8 +27,8 @@ export interface Utf8Chunks {
 const chunkLength = 1 << 18;
 
 /**
- * Encodes text parts as UTF-8 and computes their SHA-256 hash. The parts are collected immediately, but the bytes are
- * regenerated on each iteration to save memory.
+ * Encodes text as UTF-8 chunks and computes its SHA-256 hash. To save memory, the encoded bytes are not kept, but are
+ * generated again each time `bytes` is iterated.
  */
 export function encodeText(parts: Iterable<LazyTextChunk>): Utf8Chunks {
   const taken = [...parts];

@@ -22,8 +22,8 @@ export async function writeErroredState(bytes: Parameters<typeof replaceFile>[1]
 }
 
 /**
- * Returns a warning if `errored.tfstate` is obsolete, which means that its lineage and serial match the stored state.
- * Call this function after recovering the journal of the failed run.
+ * Returns a warning if `errored.tfstate` is no longer needed, because the stored state has the same lineage and serial.
+ * Call this function after the failed run's unsaved changes have been recovered from the journal.
  */
 export async function checkObsoleteErroredState({
   lineage,

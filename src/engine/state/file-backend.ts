@@ -11,7 +11,7 @@ import type { StateBackend, StateLocation } from "./state-backend.ts";
 import { hashFileIfExists, readStateFileText, readTextIfExists } from "./state-file-text.ts";
 import { journalPath } from "./store.ts";
 
-/** The delay before journalled changes are written to the state file, in milliseconds. */
+/** How long to collect changes in the journal file before rewriting the state file, in milliseconds. */
 export const foldInterval = 2000;
 
 export const fileBackend = (path: string): StateBackend => ({

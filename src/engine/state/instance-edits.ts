@@ -16,16 +16,16 @@ import { selectInstances } from "./select-instances.ts";
 import type { StateStore } from "./store.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
-/** An edit of the state that has been checked but not stored yet. */
+/** A `state rm` or `state mv` operation that has been validated but not yet applied to the state. */
 export interface PendingStateEdit {
-  /** The reason why the edit is impossible. If it is set, no instance is affected. */
+  /** The error that prevents the state edit. If it is set, `edits` is empty. */
   readonly problem: Diagnostic | undefined;
   /** The affected instances. A deposed object is not listed separately from its instance. */
   readonly edits: readonly { readonly address: string; readonly movedTo?: string }[];
   apply(store: StateStore): void;
 }
 
-/** Prepares the removal of the instances that the addresses select. */
+/** Prepares a `state rm` operation for the instances that match the given addresses. */
 export function prepareRemoval(
   instances: readonly StoredInstance[],
   addresses: readonly string[],
@@ -40,7 +40,7 @@ export function prepareRemoval(
   };
 }
 
-/** Prepares the move of an instance, a resource or a module. */
+/** Prepares a `state mv` operation for an instance, a resource or a module. */
 export function prepareMove(
   instances: readonly StoredInstance[],
   source: string,

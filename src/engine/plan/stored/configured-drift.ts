@@ -1,6 +1,6 @@
 /**
- * @module Determines which changes on a host count as drift. A change counts if an apply would revert it, or would do
- * so without `drift { mode = "warn" }`. The planner's logic is reused, so drift reports always agree with plans.
+ * @module Determines which changes on a host count as drift: the changes that an apply would revert, and those that
+ * `drift { mode = "warn" }` only warns about. It reuses the planner's logic, so drift reports always agree with plans.
  */
 import { findRevertedSettings } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
@@ -11,17 +11,16 @@ import { applyIgnoreChanges } from "../ignored-changes.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
 /**
- * Removes the differences that a normal plan would not revert from a refresh-only plan, without contacting any host. If
- * an instance's configuration is missing or cannot be evaluated, all of its differences are kept.
- *
- * @param plan a refresh-only plan, in which `before` is the expected object and `after` is the actual object. Plans of
- *   other modes are returned unchanged.
+ * Filters the drift in a refresh-only plan down to the differences that a normal apply would revert. This does not
+ * contact any host. If an instance's configuration is missing or cannot be evaluated, all of its differences are kept.
+ * @param plan a refresh-only plan, in which `before` is the expected object and `after` is the actual object. Other
+ *   plans are returned unchanged.
  */
 export async function withConfiguredDrift(plan: Plan, loaded: LoadedConfiguration): Promise<Plan> {
   if (plan.mode !== "refresh-only" || !plan.changes.some(hasDrift)) return plan;
   const instances = configuredInstances(plan, loaded);
   const changes: PlannedChange[] = [];
-  // The changes are processed sequentially because each of them may open local files.
+  // Process the changes one at a time, because evaluating each one may open local files.
   for (const change of plan.changes) {
     const configured = hasDrift(change) ? instances.get(change.address) : undefined;
     changes.push(configured === undefined ? change : await filterDrift(change, configured));

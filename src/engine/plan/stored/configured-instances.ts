@@ -21,14 +21,14 @@ export interface ConfiguredInstance {
   readonly resource: LoadedResource;
   readonly key: InstanceKey;
   readonly subject: InstanceIdentity;
-  /** Returns the marked configured object, or undefined if evaluation fails. */
+  /** Evaluates the instance's configuration and marks its sensitive values. Returns undefined if evaluation fails. */
   readonly evaluate: () => Value | undefined;
 }
 
 /**
- * Lists the configured instances by address, in dependency order. Resources that cannot be expanded are omitted.
- *
- * @param plan a refresh-only plan, which supplies the values of resources
+ * Returns the configured instances, keyed by address and in dependency order. A resource is omitted if its `count` or
+ * `for_each` cannot be evaluated.
+ * @param plan a refresh-only plan, which supplies the values for references to other resources
  */
 export function configuredInstances(
   { changes }: Plan,

@@ -4,7 +4,7 @@ import { parseAddress } from "../../../values/address.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
-/** A `removed` block, with the names of the module calls that lead to its module. */
+/** A `removed` block and the path of the module that declares it, such as `["a", "b"]` for `module.a.module.b`. */
 export type DeclaredRemoval = RemovedBlock & { readonly path: readonly string[] };
 
 /** Returns the `removed` blocks of a configuration and of all its child modules. */

@@ -25,7 +25,8 @@ export function destroyDependencies(
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
   for (const [resource, dependencies] of creationDependencies(byResource, loaded)) {
     for (const dependency of dependencies) {
-      // If the state and the configuration conflict, only the dependencies that agree with the computed order are kept.
+      // The dependencies in the state and in the configuration may conflict. Keep only the edges that agree with the
+      // destroy order, to avoid a cycle.
       if ((position.get(dependency) ?? -1) > position.get(resource)!) before.get(dependency)!.push(resource);
     }
   }
@@ -54,8 +55,8 @@ function creationDependencies(
     const all = new Set(loaded.resources.get(resource)?.allPredecessors);
     const stored = new Set(instances.flatMap(({ existing }) => existing?.stored.dependencies ?? []));
     for (const name of [...stored].flatMap((dependency) => resolveStored(resource, dependency))) {
-      // A stored dependency is dropped if the configuration has since reversed it (as when a step now waits for a
-      // handler), because keeping both would form a cycle.
+      // Ignore a dependency from the state if the configuration now orders the two resources the other way around,
+      // because keeping both directions would form a cycle.
       if (!all.has(name) && !loaded.resources.get(name)?.allPredecessors.includes(resource)) all.add(name);
     }
     dependencies.set(

@@ -8,13 +8,15 @@ import { findRegisteredSecrets } from "../../../values/secrets/secret-registry.t
 import type { Value } from "../../../values/value.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 
-/** Returns the endpoint of a stored object if it differs from the configured endpoint, and undefined otherwise. */
+/**
+ * Returns the SSH endpoint recorded in the state if it differs from the configured endpoint, and undefined otherwise.
+ */
 export function previousEndpoint(stored: Value, configured: Value | undefined): SshEndpoint | undefined {
   const [old, now] = [getEndpoint(getPath(stored, at("ssh"))), getEndpoint(configured)];
   return old !== undefined && now !== undefined && old !== now ? old : undefined;
 }
 
-/** An instance whose host may have a different address now than when the instance was created. */
+/** A resource instance whose host may have changed its SSH address since the instance was created. */
 interface InstanceWithChangedHost {
   readonly subject: InstanceIdentity;
   /** The configured `ssh` block. */
@@ -23,8 +25,8 @@ interface InstanceWithChangedHost {
 }
 
 /**
- * Returns a warning that the object at the host's old address is no longer managed. Returns undefined for a handler, or
- * if the address has not changed.
+ * Returns a warning that a host's SSH address has changed, so objects at the old address are no longer managed. Returns
+ * undefined if the address is unchanged or the instance is a handler.
  */
 export function hostAddressChangedWarning({
   subject,

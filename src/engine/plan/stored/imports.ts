@@ -63,8 +63,8 @@ export interface StateWithImports {
 }
 
 /**
- * Evaluates the root module's `import` blocks and reports invalid ones. If `unknown` is "passed", imports with unknown
- * keys or IDs are skipped instead of reported.
+ * Evaluates the root module's `import` blocks and reports invalid ones. By default, an unknown `for_each` or `id` is an
+ * error. Set `unknown` to "passed" to skip such imports instead.
  */
 export function evaluateImportTargets(
   loaded: LoadedConfiguration,
@@ -107,7 +107,7 @@ export function checkImports(loaded: LoadedConfiguration, problems: DiagnosticCo
     if (!loaded.resources.has(target.resource)) problems.report(importNotConfiguredError(target));
 }
 
-/** Checks whether the `for_each` of an `import` block is not fully known. */
+/** Checks whether the `for_each` argument of an `import` block contains unknown values. */
 function hasUnknownKeys({ forEach }: ImportBlock, scope: Scope): boolean {
   const value = forEach && evaluate(forEach, scope).value;
   return value !== undefined && !isWhollyKnown(value);
@@ -210,15 +210,16 @@ export async function importObject(
 }
 
 /**
- * Returns the configured login for the host that an import ID names, or the target instance's login if the ID names no
- * host.
+ * Returns the SSH connection settings to use for an import. If the import ID includes a host name, that host's settings
+ * are used. Otherwise they come from the target instance.
  */
 export function importLogin({ resource, key, id }: ImportTarget, logins: LoginLookup): Value | undefined {
   const own = logins.forInstance(resource, key);
   const named = parseCircuitImportId(id);
   if (named === undefined) return own;
   const host = logins.forHost(named.circuit, named.host);
-  // The target's own login is preferred, because its step may log in as a different user than the circuit's first step.
+  // If both point to the same machine, prefer the target instance's SSH settings, because it may connect as a different
+  // user than the other steps on that host.
   return own !== undefined && host !== undefined && getEndpoint(own) === getEndpoint(host) ? own : host;
 }
 

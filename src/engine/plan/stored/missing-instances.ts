@@ -14,7 +14,10 @@ import type { Plan, PlannedChange } from "../../plan.ts";
 import { markedObject } from "../planned-instance.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
-/** Checks whether a configured instance is selected but is not in the state, even after `moved` blocks are applied. */
+/**
+ * Checks whether an instance is configured and included in this run, but is missing from the state after `moved` blocks
+ * are applied.
+ */
 export type MissingInstancePredicate = (resource: string, subject: InstanceIdentity) => boolean;
 
 /**
@@ -42,8 +45,8 @@ const hasObjects = ({ resource: { mode, origin }, type }: LoadedResource): boole
   mode !== "data" && origin?.kind !== "facts" && isObservable(type.schema);
 
 /**
- * Returns the plan entry for a missing instance, or undefined if its `when` is false or the embedded engine cannot
- * evaluate its configuration.
+ * Returns the plan entry for an instance that is configured but not in the state. Returns undefined if its `when`
+ * condition is false or its configuration cannot be evaluated.
  */
 function missingChange({
   resource: { resource, type },

@@ -43,7 +43,10 @@ export interface StateAfterMoves {
 
 /** A `moved` block and the module that contains it. Its addresses are relative to each instance of that module. */
 export interface DeclaredMove extends MovedBlock {
-  /** The names of the module calls that lead to the block's module. It is empty for the root module. */
+  /**
+   * The path of the module that declares the block, such as `["a", "b"]` for `module.a.module.b`. It is empty for the
+   * root module.
+   */
   readonly path: readonly string[];
 }
 
@@ -131,8 +134,8 @@ export function applyCountMoves(
 }
 
 /**
- * Converts a stored key to match the resource's current `count`: no key becomes 0 if `count` is set, and 0 becomes no
- * key if it is not.
+ * Adjusts an instance key from the state after `count` was added or removed. Adding `count` turns `a.b` into `a.b[0]`,
+ * and removing it does the reverse.
  */
 function adjustKeyForCount(
   { forEach, count }: Pick<Resource, "forEach" | "count">,
@@ -167,7 +170,10 @@ const storedKeys = (resource: StateResource | undefined): ReadonlySet<InstanceKe
     ...[...(resource?.deposed?.values() ?? [])].map(({ key }) => key),
   ]);
 
-/** Returns the moves that one block causes in the state, and reports moves whose target address is occupied. */
+/**
+ * Returns the state moves for one `moved` block. Warns about and skips a move if its destination is already in the
+ * state.
+ */
 function findBlockMoves(
   block: DeclaredMove,
   state: MutableState,
@@ -199,7 +205,8 @@ function findBlockMoves(
 }
 
 /**
- * Checks whether a block could apply to a resource. This cheap test avoids examining each of the resource's instances.
+ * Checks whether a `moved` block could apply to a resource. This quick check avoids testing every instance of unrelated
+ * resources.
  */
 const canMatchResource = ({ from: { resource } }: DeclaredMove, { type, name }: InstanceAddress): boolean =>
   resource === undefined || (resource.type === type && resource.name === name);
@@ -220,7 +227,9 @@ export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: 
     address,
   );
 
-/** Returns the new address that a block assigns to an instance, or undefined if the block does not apply to it. */
+/**
+ * Returns the new address that a `moved` block assigns to an instance, or undefined if the block does not apply to it.
+ */
 function newAddress(
   { from, to, path, hosts }: DeclaredMove,
   address: InstanceAddress,
@@ -269,7 +278,7 @@ function renameHostInKey(
   return host === from ? { ...address, key: formatHostKey({ host: to, own }) } : undefined;
 }
 
-/** Checks whether a module path starts with the given steps. */
+/** Checks whether a module path starts with the segments in `steps`, comparing both names and keys. */
 const startsWithModules = (
   steps: readonly ModulePathSegment[],
   path: readonly ModulePathSegment[],

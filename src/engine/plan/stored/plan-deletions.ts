@@ -17,8 +17,8 @@ import type { RefreshedInstance } from "./refresh.ts";
 import { instanceRemovalReason } from "./removal-reason.ts";
 
 /**
- * Plans the deletion of all selected objects that are no longer needed, including deposed objects. The result is in
- * destroy order.
+ * Plans the deletion of objects that are no longer needed, including deposed objects. Objects that options such as
+ * `-target` exclude are skipped. The result is in destroy order.
  */
 export async function planDeletes(
   planning: PlanningState,
@@ -69,8 +69,8 @@ function deleteReason(
 }
 
 /**
- * Determines whether an instance is deleted because its host left the circuit, or because the step or its key was
- * removed.
+ * Determines why an instance is being deleted: its host was removed from the `hosts` argument, or its resource or
+ * `for_each` key was removed from the configuration.
  */
 function removalReason({ loaded, planned }: PlanningState, { resource, subject }: RefreshedInstance): Reason {
   if (!loaded.resources.has(resource)) return { kind: "removed" };
@@ -79,8 +79,9 @@ function removalReason({ loaded, planned }: PlanningState, { resource, subject }
 }
 
 /**
- * Makes a deletion remove the instance from the state without touching the host. This happens in two cases: a `removed`
- * block requests it, or the host is gone and the circuit sets `on_host_gone = "forget"`.
+ * Changes a planned deletion so that it only removes the instance from the state and does not touch the host. This
+ * applies if a `removed` block sets `destroy = false`, or if a removed host is unreachable and
+ * `on_host_gone = "forget"` is set.
  */
 function forgetIfRequested(
   planning: PlanningState,
@@ -108,7 +109,9 @@ const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): Pla
 export const isOnGoneHost = ({ subject, existing, decision }: PlannedInstance): boolean =>
   isChangeOnGoneHost({ host: subject.host, unread: existing?.unread, decision });
 
-/** Performs the check of {@link isOnGoneHost} on a planned change. */
+/**
+ * Checks whether a planned change deletes an object from an unreachable host that is no longer in the configuration.
+ */
 export const isChangeOnGoneHost = ({
   host,
   unread,
@@ -119,21 +122,26 @@ export const isChangeOnGoneHost = ({
   action === "delete" &&
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
-/** Checks whether the instance's circuit sets `on_host_gone = "forget"`. */
+/**
+ * Checks whether the enclosing `circuit` block sets `on_host_gone = "forget"`, which drops the objects of a removed,
+ * unreachable host from the state instead of destroying them.
+ */
 export const forgetsGoneHosts = (
   { circuits }: Pick<LoadedConfiguration, "circuits">,
   { circuit }: InstanceIdentity,
 ): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
 
 /**
- * Returns the warning for a removed host that is unreachable.
- *
- * @param forgets the result of {@link forgetsGoneHosts}
+ * Returns the warning for an unreachable host that was removed from the configuration.
+ * @param forgets whether `on_host_gone = "forget"` is set
  */
 export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Diagnostic =>
   forgets ? forgottenHostWarning(subject) : unreachableHostWarning(subject);
 
-/** Returns the sentences that explain how to deal with a removed host that is unreachable. */
+/**
+ * Returns advice for the user when a host was removed from the configuration but cannot be reached to destroy its
+ * objects.
+ */
 export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
   `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, or set on_host_gone = "forget" in circuit ${circuit}.`;
 
@@ -154,9 +162,9 @@ const forgottenHostWarning = (subject: InstanceIdentity): Diagnostic =>
   );
 
 /**
- * Returns an error for each root circuit that has instances in the state but no `hosts` argument. Omitting `hosts` is
- * valid syntax for a reusable circuit, so deleting that line by mistake would otherwise destroy everything that the
- * circuit manages.
+ * Returns an error for each `circuit` block in the root module that has instances in the state but no `hosts` argument.
+ * The argument is optional, so without this check, deleting it by mistake would destroy everything that the block
+ * manages.
  */
 export const checkMissingHosts = (
   { circuits }: Pick<Configuration, "circuits">,

@@ -8,13 +8,16 @@ import { goneReason } from "../choose-action.ts";
 import { type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./refresh.ts";
 
-/** Builds a plan without actions that shows every difference between the hosts and the state as drift. */
+/**
+ * Builds a refresh-only plan. It reports every difference between the hosts and the state as drift, and does not
+ * propose any actions.
+ */
 export function refreshOnlyPlan(
   refreshed: RefreshedInstances,
   loaded: LoadedConfiguration,
   diagnostics: Plan["diagnostics"],
 ): Plan {
-  // The changes are listed in step order instead of state order.
+  // List the changes in the order in which the resources are applied, not in the order of the state file.
   const resources = new Set([...loaded.resources.keys(), ...refreshed.keys()]);
   const all = [...resources].flatMap((address) => [...(refreshed.get(address)?.values() ?? [])]);
   return {

@@ -1,6 +1,6 @@
 /**
- * @module Refreshes stored instances from their hosts. All reads start in the same tick, so that each host receives a
- * single request.
+ * @module Refreshes the instances in the state by reading them from their hosts. All reads start in the same event loop
+ * tick, so that they can be batched into one request per host.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -43,7 +43,9 @@ export interface RefreshedInstance {
   readonly key: InstanceKey;
   readonly type: ResourceTypeInfo;
   readonly stored: StateInstance;
-  /** The object from the state, upgraded to the current schema. Like all objects in this type, it is unmarked. */
+  /**
+   * The object from the state, upgraded to the current schema. Its sensitive paths are tracked separately in `marks`.
+   */
   readonly before: Value;
   /** The object after the refresh, or null if it no longer exists on the host. */
   readonly object: Value;
@@ -55,8 +57,8 @@ export interface RefreshedInstance {
   /** The endpoint at which the object was created, if the host's configured address has changed since then. */
   readonly movedFrom: SshEndpoint | undefined;
   /**
-   * Whether the values come from the state because the refresh was skipped or the host did not respond. It is false for
-   * handlers, which have nothing to refresh.
+   * True if the object was not read from its host, because the refresh was skipped or the host did not respond. Always
+   * false for handlers, which have nothing to read.
    */
   readonly unread: boolean;
   /** True if a read was attempted but the host was unreachable. */
@@ -70,7 +72,10 @@ export interface RefreshedInstance {
   readonly realNames?: RealNames;
   /** Detailed descriptions of the drift that the refresh found, keyed by attribute. */
   readonly differences?: Differences;
-  /** True if the object is gone because a different machine now has the host's address. */
+  /**
+   * True if the object no longer exists because its host was rebuilt or replaced by another machine at the same
+   * address.
+   */
   readonly rebuilt?: true;
   /** Whether the instance must be written to the state even if the plan has no action for it. */
   readonly changed: boolean;
@@ -83,7 +88,10 @@ export interface RefreshOptions {
   readonly provider: Provider;
   /** The stored resources to refresh, indexed by address. */
   readonly resources: ReadonlyMap<string, StateResource>;
-  /** Checks whether an instance should be read from its host. All other instances keep their stored objects (rule C12). */
+  /**
+   * Checks whether an instance should be refreshed from its host. If not, its values from the state are used (rule
+   * C12).
+   */
   readonly reads: (resource: string, subject: InstanceIdentity) => boolean;
   readonly logins: LoginLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
@@ -94,11 +102,14 @@ export interface RefreshOptions {
    */
   readonly ends?: boolean;
   readonly events: EventSink;
-  /** The host concurrency limiter. Refreshes that share it send their queries for a host together. */
+  /**
+   * Limits how many hosts are read at once. Concurrent refreshes should share one limiter, so that their queries to the
+   * same host are batched.
+   */
   readonly window?: HostConcurrencyLimiter;
   /**
-   * Deduplicates equal `ssh` blocks to save memory. Pass the planner's interner so that both phases share the same
-   * copies.
+   * Deduplicates identical `ssh` blocks to save memory. Pass the same interner to the refresh and to the planner, so
+   * that they share one copy of each block.
    */
   readonly share?: ValueInterner;
 }
@@ -245,7 +256,7 @@ async function readInstance(
   return {
     ...unread,
     ...(response.rebuilt === true ? { rebuilt: true } : {}),
-    // Reusing the stored object when nothing differs saves memory with thousands of instances.
+    // If nothing changed, reuse the object from the state. This saves memory when there are thousands of instances.
     object: same ? before : response.state,
     unread: response.unread === true,
     ...(response.unread === true ? { unreached: true } : {}),
@@ -296,9 +307,8 @@ export function hasStateChanged(refreshed: RefreshedInstances): boolean {
 }
 
 /**
- * Converts the result of a refresh into an instance of the state.
- *
- * @param refreshed the result for an object that exists
+ * Converts the result of a refresh to the format in which an instance is saved in the state. The object must still
+ * exist on the host.
  */
 export const refreshedToStateInstance = (
   { resource, type, object, stored, marks, private: secret }: RefreshedInstance,

@@ -15,8 +15,8 @@ import { collectRemovedBlocks, matchesRemovedBlock } from "./declared-removals.t
 import { collectMovedBlocks, type DeclaredMove, isMovedFrom, isMovedTo } from "./moves.ts";
 
 /**
- * Returns one error for each `moved` or `removed` block that refers to a configured instance. The error names only the
- * first match, because a block in a circuit covers many instances.
+ * Returns one error for each `moved` or `removed` block whose `from` address is still in the configuration. The error
+ * names only the first matching instance, because one block can match instances on many hosts.
  */
 export function checkStillConfigured({ loaded, planned }: PlanningState): readonly Diagnostic[] {
   const moves = collectMovedBlocks(loaded.configuration);
@@ -38,8 +38,8 @@ export function checkStillConfigured({ loaded, planned }: PlanningState): readon
 }
 
 /**
- * Checks whether a `moved` block vacates an address. An address that another `moved` block reuses is not vacated, and
- * may stay in the configuration. OpenTofu and Terraform reject that case.
+ * Checks whether a `moved` block moves an instance away from an address, and no other block moves an instance to it.
+ * Unlike OpenTofu and Terraform, Conn3x allows an address that is reused in this way to stay in the configuration.
  */
 const isMovedAway = (
   block: DeclaredMove,

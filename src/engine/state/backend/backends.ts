@@ -7,10 +7,16 @@ import { createPgBackend } from "./pg-backend.ts";
 import { parsePgSettings, pgSpec } from "./pg-settings.ts";
 import type { BackendSettingsSchema, BackendSettingValues } from "./settings.ts";
 
-/** A type of remote backend: its settings and a factory for its instances. */
+/**
+ * A remote backend type such as `http` or `pg`, with the schema of its settings and a function that creates the
+ * backend.
+ */
 export interface BackendType {
   readonly spec: BackendSettingsSchema;
-  /** Creates the backend without connecting to it. Reports invalid settings and returns undefined for them. */
+  /**
+   * Creates the backend without connecting to it. If the settings are invalid, reports the errors and returns
+   * undefined.
+   */
   readonly backend: (
     settings: BackendSettingValues,
     environment: NodeJS.ProcessEnv,

@@ -38,7 +38,10 @@ export interface BackendDeclaration {
 /** The settings of OpenTofu's `local` backend, without those for workspaces. */
 const localSpec: BackendSettingsSchema = { path: { type: { kind: "string" } } };
 
-/** Returns the configured backend, or errors if its settings are invalid or differ from those that `init` recorded. */
+/**
+ * Returns the configured backend. Returns errors instead if its settings are invalid or have changed since
+ * `conn3x init` was run.
+ */
 export async function resolveConfiguredBackend(
   configuration: Pick<Configuration, "backend" | "incomplete">,
   environment: NodeJS.ProcessEnv,
@@ -48,7 +51,7 @@ export async function resolveConfiguredBackend(
   const { record, problem } = await readRecord();
   if (problem !== undefined) return { problems: [problem] };
   const { backend, incomplete } = configuration;
-  // The `backend` block may be in a file that failed to parse, so fall back to the recorded settings.
+  // The `backend` block may be in a file that failed to parse, so fall back to the settings that `conn3x init` saved.
   const declaration =
     incomplete && backend === undefined && record !== undefined
       ? record

@@ -1,4 +1,7 @@
-/** @module Describes backend connection errors for users. Node's own messages expose system calls and IP addresses. */
+/**
+ * @module Converts backend connection errors to readable messages, because Node's messages contain low-level details
+ * such as system calls and IP addresses.
+ */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
 const descriptionByCode: Readonly<Record<string, string>> = {

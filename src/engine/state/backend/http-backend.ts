@@ -15,7 +15,7 @@ import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./
 export const createHttpBackend = (settings: HttpSettings): StateBackend =>
   createRemoteBackend("http", settings.address.href, createHttpServer(settings));
 
-/** Placeholder fields for the UNLOCK request of `force-unlock`, which has only the lock ID. */
+/** Placeholder lock info for the UNLOCK request that `force-unlock` sends. That command is given only the lock ID. */
 const emptyLockInfo = {
   Operation: "",
   Info: "",

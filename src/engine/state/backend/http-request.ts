@@ -9,7 +9,9 @@ import { describeConnectionError } from "./connection-problem.ts";
 import { basicAuthHeader, type HttpConnectionOptions } from "./http-settings.ts";
 
 export interface HttpRequest {
-  /** The HTTP method. Any method except `GET` may carry the state, so it is never redirected to another origin. */
+  /**
+   * The HTTP method. Requests other than `GET` may contain the state, so they never follow redirects to another origin.
+   */
   readonly method: string;
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
@@ -25,11 +27,17 @@ export interface HttpResponse {
 /** The maximum number of redirects to follow for one request. */
 const maxRedirects = 5;
 
-/** The size limits in bytes for a state and for any other response. Both are far above realistic sizes. */
+/**
+ * The maximum response sizes in bytes: one for downloading the state, and one for all other requests. Both are far
+ * above realistic sizes.
+ */
 const maxStateBytes = 256 * 2 ** 20;
 const maxMessageBytes = 2 ** 20;
 
-/** The longest `Retry-After` delay that is worth waiting for, in seconds. */
+/**
+ * The longest `Retry-After` delay to wait for, in seconds. If the server requests a longer delay, the request is not
+ * retried.
+ */
 const maxRetryAfterSeconds = 60;
 
 /**
@@ -60,15 +68,18 @@ export async function sendRequest(
 
 const isRetryableStatus = (status: number): boolean => status === 429 || (status >= 500 && status !== 501);
 
-/** Checks whether retrying cannot fix an error, such as an invalid certificate or an unknown host name. */
+/**
+ * Checks whether an error is permanent and should not be retried, such as an invalid certificate or an unknown host
+ * name.
+ */
 const isPermanentError = (error: unknown): boolean =>
   /CERT|TLS|SSL|EPROTO|UNABLE_TO_|ALTNAME|SELF_SIGNED|ENOTFOUND|TOO_MANY|TOO_LONG|ERR_INVALID/.test(
     String((error as NodeJS.ErrnoException).code),
   );
 
 /**
- * Returns the delay in seconds from the `Retry-After` header (RFC 9110), or undefined if the header is missing or a
- * date.
+ * Returns the delay in seconds from the `Retry-After` header (RFC 9110). Returns undefined if the header is missing or
+ * contains a date instead of a number.
  */
 export function parseRetryAfter({ headers }: Pick<HttpResponse, "headers">): number | undefined {
   const seconds = Number(headers["retry-after"]);

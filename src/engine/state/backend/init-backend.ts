@@ -89,7 +89,10 @@ export async function initBackend(options: InitBackendOptions): Promise<InitBack
   return { ...moved, type: declaration.type, name: usable.name, diagnostics };
 }
 
-/** Parses the `-backend-config` options. Without any, reuses the recorded values if the backend type is unchanged. */
+/**
+ * Parses the `-backend-config` options. If none were passed, reuses the values from the previous `init`, unless the
+ * backend type has changed.
+ */
 async function parseBackendConfigOptions(
   given: readonly string[],
   { type }: BackendDeclaration,

@@ -121,10 +121,9 @@ const isMissingTableError = (error: unknown): boolean =>
   /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
 
 /**
- * Returns the ID of the advisory lock for creating the first row of the table. It is computed as in OpenTofu, so that both
- * engines take the same lock.
- *
- * @returns a negative decimal number, which cannot collide with the ID of a row
+ * Returns the ID of the advisory lock that is used until the state's row has been created. OpenTofu computes the same
+ * ID, so the two tools lock each other out.
+ * @returns a negative decimal number, which cannot collide with a row ID
  */
 export const computeCreationLockId = (schema: string, table: string): string =>
   String(-fnv1(Buffer.from(`${schema}\0${table}`)));

@@ -17,7 +17,7 @@ export interface PgConnectionParameters {
   readonly host: string;
   readonly port: number;
   readonly user: string;
-  /** The password. If undefined, it is read from the password file, if one exists. */
+  /** The database password. If undefined, the driver looks it up in the PostgreSQL password file (`~/.pgpass`). */
   readonly password: string | undefined;
   readonly database: string;
   /** The TLS options, or false for an unencrypted connection. */

@@ -42,7 +42,10 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
   let client: Client | undefined;
   let isLost = false;
   let socket: Socket | undefined;
-  /** The number of bytes that were received before the current statement. */
+  /**
+   * The socket's received byte count when the current statement started. It is used to measure the size of the
+   * response.
+   */
   let before = 0;
 
   const session: PgSession = { query, isLocked: false, close };
@@ -98,8 +101,8 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
   }
 
   /**
-   * Destroys the socket if a response exceeds the size limit. Raw bytes are counted, so the limit also covers the TLS
-   * handshake and the login.
+   * Destroys the socket if a response exceeds the size limit. Raw bytes are counted, so the limit also applies during
+   * the TLS handshake and authentication.
    */
   function limitResponseSize(opened: Socket): Socket {
     before = 0;
@@ -120,8 +123,8 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
 }
 
 /**
- * Describes a database error as a clause. PostgreSQL's messages are safe to quote because they never contain the
- * password.
+ * Describes a database error for use in a diagnostic. PostgreSQL's messages are safe to quote because they never
+ * contain the password.
  */
 function describePgError(error: unknown): string {
   const { message, code } = error as { readonly message?: string; readonly code?: string };

@@ -22,7 +22,7 @@ export interface PgSettings {
   readonly schema: string;
   readonly table: string;
   readonly index: string;
-  /** The database objects that must not be created automatically. */
+  /** Whether to skip creating the schema, the table and the index (the `skip_*_creation` settings). */
   readonly skips: { readonly schema: boolean; readonly table: boolean; readonly index: boolean };
 }
 

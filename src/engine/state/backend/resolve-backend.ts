@@ -10,9 +10,8 @@ import { checkStateRestrictions, hasSettingsBlock } from "./state-restrictions.t
 import { checkDefaultWorkspace } from "./workspace.ts";
 
 /**
- * Returns the backend for the default workspace of the current directory. If it cannot be used, the result is a
- * placeholder on which every operation fails with the reason.
- *
+ * Returns the state backend for the default workspace in the current directory. If the backend is unusable, returns a
+ * placeholder whose operations all fail with an error that explains why.
  * @param statePath a state file to use instead of the configured backend and workspace
  */
 export async function resolveBackend(
@@ -30,8 +29,8 @@ export async function resolveBackend(
 }
 
 /**
- * Returns an error if only an external engine supports the backend. Falling back to a local file would use the wrong
- * state.
+ * Returns an error if the configured backend requires OpenTofu or Terraform because the embedded engine does not
+ * support it. Falling back to a local file would use the wrong state.
  */
 function checkBackendSupport({
   backend,

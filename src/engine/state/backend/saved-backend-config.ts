@@ -28,7 +28,7 @@ export type ReadBackendConfigResult =
   | { readonly record: SavedBackendConfig | undefined; readonly problem?: undefined }
   | { readonly record?: undefined; readonly problem: Diagnostic };
 
-/** Reads the recorded backend configuration. The record is undefined if the file does not exist. */
+/** Reads the backend settings that `conn3x init` saved. `record` is undefined if the file does not exist. */
 export async function readRecord(): Promise<ReadBackendConfigResult> {
   try {
     const text = await readTextIfExists(path);
@@ -45,7 +45,10 @@ export async function readRecord(): Promise<ReadBackendConfigResult> {
   }
 }
 
-/** Saves the backend configuration. Pass undefined for a local state, which deletes any existing record. */
+/**
+ * Saves the backend settings for later commands. If the state is local, pass undefined to delete any previously saved
+ * settings.
+ */
 export async function writeRecord(record: SavedBackendConfig | undefined): Promise<readonly Diagnostic[]> {
   try {
     if (record === undefined) rmSync(path, { force: true });

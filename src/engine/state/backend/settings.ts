@@ -46,7 +46,10 @@ export function readBlockSettings(
 interface BackendSettingsContext {
   readonly type: string;
   readonly spec: BackendSettingsSchema;
-  /** An empty scope, because backend settings are needed before any variable can be evaluated. */
+  /**
+   * The scope for evaluating the settings. It is empty, because the backend is configured before variables are
+   * evaluated.
+   */
   readonly scope: Scope;
 }
 

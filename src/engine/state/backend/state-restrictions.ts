@@ -13,7 +13,7 @@ export function checkStateRestrictions(
   configuration: Pick<Configuration, "unsupportedBlocks" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
-  // OpenTofu also treats a blank value as unset. The value holds keys, so it is never shown.
+  // Treat a blank TF_ENCRYPTION as unset, as OpenTofu does. Never print its value, because it contains encryption keys.
   if (environment.TF_ENCRYPTION?.trim())
     return unsupportedEncryption("The environment variable TF_ENCRYPTION");
   if (hasSettingsBlock(configuration, "encryption")) return unsupportedEncryption("An encryption block");
@@ -24,8 +24,8 @@ export function checkStateRestrictions(
         range: block.header,
       });
   }
-  // Refuse to use the state if an override file exists. Conn3x does not parse such files, and one could configure
-  // encryption or a different backend.
+  // Refuse to use the state if an override file such as `override.tf` exists. Conn3x does not parse these files, so it
+  // could miss an encryption or backend setting.
   return configuration.diagnostics.find(({ range }) => range !== undefined && isOverride(range.file.name));
 }
 

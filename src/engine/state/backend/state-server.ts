@@ -1,6 +1,6 @@
 /**
- * @module The interface that each remote backend implements. {@link createRemoteBackend} adds the shared parts: the
- * journal, the lock between local runs, and state comparison.
+ * @module Defines the interface that each remote state backend implements. {@link createRemoteBackend} adds the common
+ * features: a local journal of unsaved changes, a local lock file, and detection of changes to the stored state.
  */
 
 import { createHash } from "node:crypto";
@@ -63,7 +63,10 @@ export interface LockConflict {
   readonly remedy: string;
 }
 
-/** The directory for the journals and local locks of remote states, relative to the configuration. */
+/**
+ * The directory that holds the local lock file and the journal of unsaved changes when the state is stored remotely. It
+ * is relative to the configuration directory.
+ */
 export const localDirectory = ".conn3x";
 
 /** The interval between uploads of the state during a run, in milliseconds. OpenTofu uses the same interval. */
@@ -73,10 +76,10 @@ const foldInterval = 20_000;
 const retryInterval = 1000;
 
 /**
- * Creates a state backend from a remote server, adding a local journal and a local lock.
- *
+ * Creates a state backend for a remote server, and adds a local lock file and a local journal of unsaved changes.
  * @param type the backend type, such as `http`
- * @param identity a string that uniquely identifies the state within that type. Its hash names the journal.
+ * @param identity a string that uniquely identifies the state, such as its URL. Its hash is used in the journal's file
+ *   name.
  */
 export function createRemoteBackend(type: string, identity: string, server: StateServer): StateBackend {
   const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
@@ -114,7 +117,10 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
   };
 }
 
-/** Acquires the local lock, which protects the journal, and then the lock on the server. */
+/**
+ * Acquires the local lock file and then the state lock on the server. The local lock stops two runs from writing to the
+ * same journal file.
+ */
 async function acquireLocks(
   localPath: string,
   server: StateServer,

@@ -1,6 +1,6 @@
 /**
- * @module Detects the selected OpenTofu workspace. The embedded engine supports only the default workspace. Using its
- * state for another workspace would plan all of that workspace's objects again.
+ * @module Detects the selected OpenTofu workspace. The embedded engine supports only the default workspace. If it used
+ * the default state while another workspace was selected, it would plan to recreate that workspace's objects.
  * Source: OpenTofu's documentation of workspaces, `TF_WORKSPACE` and `TF_DATA_DIR`.
  */
 

@@ -1,4 +1,7 @@
-/** @module The open journal file. Appends are all-or-nothing, and concurrent callers share one flush to disk. */
+/**
+ * @module Appends to the state journal, which logs changes that are not yet saved in the state. Each append is
+ * all-or-nothing, and concurrent callers share one flush to disk.
+ */
 import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";

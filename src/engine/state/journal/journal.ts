@@ -37,7 +37,7 @@ import type { JournalEntry } from "./journal-entry.ts";
 
 const journalVersion = 1;
 
-/** Identifies the version of the state that a journal extends. */
+/** Identifies the version of the state on top of which the journal's changes must be replayed. */
 export interface JournalBaseVersion {
   readonly lineage: string;
   readonly serial: number;
@@ -100,7 +100,7 @@ export function readJournal(text: string, hash: string): ReadJournalResult {
   const lines = text.split("\n").slice(0, -1);
   const [first, ...rest] = lines;
   const begun = new UnfinishedChanges();
-  // The process was killed before it finished writing the header, so it had not changed anything.
+  // The journal has no complete header line, so the process that created it was killed before making any changes.
   if (first === undefined)
     return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
   const base = readHeader(first);
@@ -114,8 +114,8 @@ export function readJournal(text: string, hash: string): ReadJournalResult {
     begun.note(entry);
     if (i >= (start ?? 0) && changesState(entry)) entries.push(entry);
   }
-  // Reject the journal only if it has completed changes to replay. Markers of unfinished creates and updates do not
-  // modify the state, so they stay valid even if another program has rewritten it.
+  // If the journal was written for another version of the state, reject it only if it has completed changes to replay.
+  // Entries that only record the start of a create or update do not modify the state, so they remain valid.
   if (start === undefined && entries.length > 0) return { kind: "misfit", base };
   return { kind: "fits", base, entries, begun };
 }
