@@ -1,6 +1,6 @@
 /**
- * @module Lists the hosts of a configuration and their logins without reading the state, and determines which
- * unreachable hosts a run skips.
+ * @module Lists the hosts in a configuration and their SSH settings without reading the state. It also determines which
+ * unreachable hosts to skip.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -40,7 +40,7 @@ import { createSelection } from "./select/selection.ts";
 import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/selection-options.ts";
 import { checkLimitPatterns } from "./select/unmatched-filters.ts";
 
-/** A login in the form that the session pool accepts. */
+/** The resolved SSH connection settings of a host, in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginProblem>;
 
 interface CircuitHostName {
@@ -50,11 +50,14 @@ interface CircuitHostName {
 
 interface CircuitHost extends CircuitHostName {
   readonly login: Login;
-  /** Whether the host's circuit has `on_unreachable = "skip"`. */
+  /** Whether the host may be skipped if it is unreachable (`on_unreachable = "skip"`). */
   readonly isOptional: boolean;
 }
 
-/** A host that a circuit targets. `login` is absent if some connection settings are unknown until apply. */
+/**
+ * A host that the configuration manages. `login` holds its SSH settings, and is absent if some of them are unknown
+ * until apply.
+ */
 export type TargetHost = CircuitHost | CircuitHostName;
 
 export interface HostListOptions {
@@ -65,17 +68,16 @@ export interface HostListOptions {
 }
 
 /**
- * Lists the hosts of every circuit in configuration order, without connecting to them. A host's connection settings are
- * taken from the first step in which they are known.
- *
- * @param names filters the hosts. If it is set, blocks that require an external engine do not cause errors.
+ * Lists the hosts of every `circuit` block in configuration order, without connecting to them. Each host's SSH settings
+ * come from the first step in which they are fully known.
+ * @param names filters such as `-limit`. If it is set, blocks that require OpenTofu or Terraform do not cause errors.
  */
 function listCircuitHosts(
   options: HostListOptions,
   names?: RunFilterOptions,
 ): {
   readonly hosts: readonly CircuitHost[];
-  /** The hosts whose login is not known yet. */
+  /** The hosts whose SSH settings are not known yet. */
   readonly withoutLogin: readonly CircuitHostName[];
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
@@ -148,13 +150,14 @@ export function selectHosts(
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
 ): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
   const { hosts, withoutLogin, inventory, diagnostics } = listCircuitHosts(options);
-  // After an error the list may be incomplete, so a name that matches no host is not reported.
+  // After an error the host list may be incomplete, so return early instead of reporting misleading "unknown host"
+  // errors.
   if (hasErrors(diagnostics)) return { hosts: [], diagnostics };
   const { hosts: selected, problem } = filterHosts([...hosts, ...withoutLogin], inventory, circuits, limits);
   return { hosts: selected, diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem] };
 }
 
-/** Filters hosts by `-circuit` and `-limit`. A host that belongs to several circuits is returned once. */
+/** Filters hosts by the `-circuit` and `-limit` options and removes duplicates. */
 function filterHosts(
   hosts: readonly TargetHost[],
   inventory: Inventory,
@@ -177,8 +180,8 @@ function filterHosts(
       isHostSelected(patterns, host, inventory.groupsOf(host)),
   );
   const unique = new Map(chosen.map((one) => [targetKey(one), one]));
-  // An unreachable host may be skipped only if all of its circuits allow it, so prefer the entry that requires the
-  // host.
+  // A host can be listed in several `circuit` blocks, and may be skipped only if all of them allow it. When removing
+  // duplicates, keep the entry that does not allow skipping.
   for (const one of chosen) if ("login" in one && !one.isOptional) unique.set(targetKey(one), one);
   if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
@@ -219,7 +222,10 @@ type SshAddressAndPort = Pick<Login, "address" | "port">;
 
 const endpointKey = ({ address, port }: SshAddressAndPort): string => `${address}:${port}`;
 
-/** Returns the selection with `skipped` set to the unreachable hosts that `on_unreachable = "skip"` excludes. */
+/**
+ * Tests the connection to each host that has `on_unreachable = "skip"`, and returns the run's filter options with the
+ * unreachable hosts listed in `skipped`.
+ */
 export async function skipUnreachableHosts(
   { configuration, variables }: Omit<HostListOptions, "provider">,
   selection: RunFilterOptions,
@@ -233,8 +239,8 @@ export async function skipUnreachableHosts(
 }
 
 /**
- * Returns the unreachable hosts for which every selected circuit sets `on_unreachable = "skip"`. No host is contacted
- * if no circuit has that setting. Configuration errors are ignored here, because the run reports them.
+ * Returns the unreachable hosts to skip. A host is tested only if every selected `circuit` block that lists it sets
+ * `on_unreachable = "skip"`. Configuration errors are ignored here, because planning reports them later.
  */
 async function findSkippedHosts(
   options: HostListOptions,
@@ -257,7 +263,7 @@ async function findSkippedHosts(
   return (await Promise.all(skipped)).flat();
 }
 
-/** Sorts steps with `run_on` last, because they use the login of a different host. */
+/** Moves steps that are delegated with `run_on` to the end, because their SSH settings belong to a different host. */
 const sortDelegatedLast = (all: readonly LoadedResource[]): readonly LoadedResource[] =>
   all.toSorted((a, b) => Number(isDelegated(a)) - Number(isDelegated(b)));
 

@@ -1,6 +1,4 @@
-/**
- * @module Imports one existing object into the state, without a plan: `conn3x import`.
- */
+/** @module Implements `conn3x import`, which adds one existing object to the state without creating a plan. */
 
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
@@ -84,8 +82,8 @@ export function parseImportTarget(
 }
 
 /**
- * Reports an error if the import target is not in the configuration. If the resource's keys are not known yet, checking
- * the key is left to the next plan.
+ * Reports an error if the import target is not in the configuration. If the resource's `count` or `for_each` is not
+ * known yet, the instance key is not checked until the next plan.
  */
 export function checkConfigured(
   target: ImportTarget,

@@ -37,11 +37,11 @@ export {
   planHasChanges,
 } from "./plan.ts";
 
-// The selection of hosts and steps.
+// Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
 export { parseStepPath } from "./select/step-pattern.ts";
 
-// Evaluation of a configuration without a state and without connections.
+// Functions that evaluate a configuration without reading the state or connecting to hosts.
 export {
   buildStaticPlan,
   type RootModuleEvaluator,
@@ -52,7 +52,7 @@ export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
 export { type GraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { validateHosts } from "./validate.ts";
 
-// The contents of a state.
+// Types and functions for reading and formatting the state.
 export { selectedWorkspace } from "./state/backend/workspace.ts";
 export { selectInstances } from "./state/select-instances.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";

@@ -14,16 +14,18 @@ export interface Plan {
    * unchanged in the state.
    */
   readonly isPartial?: boolean;
-  /** The number of steps and hosts that a partial plan covers. */
+  /** How many steps and hosts are selected when options such as `-limit` or `-step` restrict the plan. */
   readonly coverage?: SelectionCoverage;
-  /** The instances in the state that a partial plan excludes. They have no action. */
+  /** The instances in the state that options such as `-limit` or `-target` exclude. They are not changed. */
   readonly leftOut?: readonly PlannedChange[];
   /**
    * All selected instances, including unchanged ones. Deletions come first in reverse dependency order, followed by the
    * rest in dependency order.
    */
   readonly changes: readonly PlannedChange[];
-  /** The circuits that are applied in several host batches, with the hosts of each batch in order. */
+  /**
+   * The rolling updates in the plan. Each entry names a `circuit` block and lists its batches of hosts in apply order.
+   */
   readonly rollouts?: readonly {
     readonly circuit: string;
     readonly batches: readonly (readonly string[])[];
@@ -38,8 +40,8 @@ export interface Plan {
   /** The values of the root module's input variables. Sensitive values are marked. */
   readonly variables?: ReadonlyMap<string, Value>;
   /**
-   * The results of all configured checks and conditions. The result is unknown for those that a partial plan or a
-   * destroy plan did not evaluate.
+   * The results of all `check` blocks and custom conditions. If a targeted or destroy plan skips a check, its status is
+   * unknown.
    */
   readonly checks?: readonly AggregateCheckResult[];
   /** The time at which the plan was created, which `plantimestamp()` returns. */
@@ -53,8 +55,8 @@ export interface Plan {
 export type StreamedResourceChanges = Pick<Plan, "mode" | "variables" | "changes">;
 
 /**
- * The selected and total numbers of steps and hosts. A step or host counts as selected if any of its instances is
- * selected.
+ * How many steps and hosts options such as `-limit` and `-step` select, out of the total. A step or host counts if at
+ * least one of its resource instances is selected.
  */
 export type SelectionCoverage = Readonly<
   Record<"steps" | "hosts", { readonly chosen: number; readonly all: number }>
@@ -78,15 +80,15 @@ export interface PlannedChange {
   readonly name: string;
   readonly key: InstanceKey;
   /**
-   * The name of the instance's circuit, prefixed with its module address if it has one: `web` or `module.a["x"].web`.
+   * The name of the `circuit` block that contains this step, including any module prefix: `web` or `module.a["x"].web`.
    */
   readonly circuit: string | undefined;
-  /** The name of the step or handler in its circuit. */
+  /** The name of the step or handler that this resource was generated from. */
   readonly member: string | undefined;
   readonly role: "step" | "handler" | undefined;
-  /** The name of the host in its circuit, or undefined for a resource outside circuits. */
+  /** The name of the host that the step runs on, or undefined for a plain `resource` block. */
   readonly host: string | undefined;
-  /** The key in the step's own `for_each`, if the step has one. */
+  /** If the step uses `for_each`, its `each.key`. Unlike `key`, this does not include the host name. */
   readonly ownKey?: string;
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
@@ -106,8 +108,8 @@ export interface PlannedChange {
   /** The import ID, if an `import` block targets the instance and it is not in the state yet. */
   readonly importing?: string;
   /**
-   * Whether the instance was planned without reading its host. In that case the plan relies on the state, and a create
-   * was not checked against existing objects.
+   * Whether the instance was planned without reading its host. If so, the plan relies on the state alone, and a new
+   * resource may turn out to exist already.
    */
   readonly unread?: boolean;
   /** Whether an attempt to read the instance failed, so that its actual state is unknown. */
@@ -139,9 +141,9 @@ export const planHasChanges = (plan: Plan): boolean =>
   plan.outputs.some((output) => output.before !== output.after);
 
 /**
- * Marks a plan as partial, and moves unselected instances without an action from `changes` to `leftOut`.
- *
- * @param coverage the extent of the selection, or undefined to return the plan unchanged
+ * Marks a plan as partial after filtering with options such as `-limit`. Unchanged instances that do not match the
+ * filter are moved from `changes` to `leftOut`.
+ * @param coverage the number of selected steps and hosts, or undefined to return the plan unchanged
  */
 export function narrowPlan(
   plan: Plan,

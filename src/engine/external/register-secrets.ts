@@ -1,5 +1,6 @@
 /**
- * @module Finds the sensitive values of a configuration for OpenTofu and Terraform, which do not report them to providers.
+ * @module Finds the sensitive values in a configuration so that the provider can mask them. OpenTofu and Terraform do
+ * not pass sensitivity information to providers.
  */
 import { type Configuration, collectConfigurations } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";

@@ -67,7 +67,7 @@ export const getUiReason = (change: PlannedChange): string | undefined =>
     .replace("replace_by_triggers", "replace_triggered_by")
     .replace("replace_by_request", "requested");
 
-/** Returns Conn3x's own reasons for a change as JSON-serializable data. */
+/** Returns the Conn3x-specific JSON fields that explain why a change is planned and whether it loses data. */
 export function reasonData(change: PlannedChange) {
   const dataLoss = describeDataLoss(change);
   return { ...decisionData(change), ...(dataLoss === undefined ? {} : { data_loss: dataLoss }) };

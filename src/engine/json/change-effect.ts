@@ -45,7 +45,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
     case "none":
       return change.movedFrom === undefined ? "none" : "recorded";
     case "delete":
-      // An instance whose `when` is false has no object on the host.
+      // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
       return isSkipped(before) ? "forgotten" : classifyRemoval(change);
     default:
   }
@@ -60,7 +60,10 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
-/** Returns the effect for an instance that is removed from the state, or whose `when` condition becomes false. */
+/**
+ * Classifies a step that is deleted or disabled by `when`. Its object is either removed from the host, kept there, or
+ * never existed.
+ */
 function classifyRemoval({ decision: { keeps }, role }: PlannedChange): ChangeEffect {
   if (keeps === "no_object" || role === "handler") return "forgotten";
   return keeps === undefined ? "removed" : "kept";
@@ -69,8 +72,8 @@ function classifyRemoval({ decision: { keeps }, role }: PlannedChange): ChangeEf
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
 /**
- * Checks whether a change modifies the host. An update that leaves the `revision` attribute unchanged affects only the
- * state.
+ * Checks whether a change modifies the host. The provider changes the computed `revision` attribute whenever an update
+ * touches the host, so any other update affects only the state.
  */
 export function changesHost({ before, after, decision }: PlannedChange): boolean {
   if (decision.action !== "update") return decision.action !== "none";
@@ -78,7 +81,10 @@ export function changesHost({ before, after, decision }: PlannedChange): boolean
   return old === undefined || now === undefined || !valuesEqual(old, now);
 }
 
-/** Checks whether resources of a type manage an object that can be read from a host. */
+/**
+ * Checks whether a resource type manages something that can be read back from a host, such as a file, as opposed to
+ * running a command.
+ */
 function hasReadableObject(type: string): boolean {
   const kind = kinds.get(type);
   if (kind === undefined) return true;

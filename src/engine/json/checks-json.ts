@@ -25,8 +25,8 @@ const instanceData = (one: CheckResult): object => ({
 });
 
 /**
- * Returns the address fields of a checkable object. Splitting at the last dot is safe, because only keys can contain
- * dots.
+ * Returns the JSON `address` fields for a resource, output, variable or `check` block. Splitting at the last dot is
+ * safe because names cannot contain dots.
  */
 function checkAddressData({ kind, address }: Pick<AggregateCheckResult, "kind" | "address">): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;

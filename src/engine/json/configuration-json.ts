@@ -1,6 +1,6 @@
 /**
- * @module Formats a configuration as `tofu show -json PLANFILE` does, for policies that inspect the source expressions.
- * Circuits appear as the resources that they compile to.
+ * @module Formats a configuration as `tofu show -json PLANFILE` does, for policy tools that inspect expressions. Each
+ * `circuit` block appears as the plain resources that are generated from it.
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  */
 import {
@@ -32,7 +32,9 @@ export function configurationJson(configuration: Configuration): string {
   });
 }
 
-/** Formats the provider configurations. The default configuration is included even if it has no block. */
+/**
+ * Formats the provider configurations as JSON. The default configuration is included even without a `provider` block.
+ */
 function providerConfigsJson({ providers: blocks }: Configuration): Record<string, string> {
   const written = blocks.map((block) => [getAlias(block), block] as const);
   const all = written.some(([alias]) => alias === undefined)

@@ -25,7 +25,10 @@ export function exactJson(value: Value | undefined): string {
   return `{${known.map(([name, inner]) => `${jsonString(name)}:${exactJson(inner)}`).join(",")}}`;
 }
 
-/** Joins JSON strings into an object, so that numbers keep all of their digits. Undefined members are omitted. */
+/**
+ * Builds a JSON object from values that are already serialized, which preserves the precision of numbers. Undefined
+ * properties are omitted.
+ */
 export function objectJson(members: Readonly<Record<string, string | undefined>>): string {
   const present = Object.entries(members).filter(
     (member): member is [string, string] => member[1] !== undefined,

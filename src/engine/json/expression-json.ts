@@ -13,7 +13,10 @@ import type { PathStep } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 
-/** Formats an expression as JSON. A function call is never treated as a constant. */
+/**
+ * Formats an expression as the `constant_value` and `references` fields of a JSON plan. As in OpenTofu, a function call
+ * does not count as a constant.
+ */
 export function expressionJson(expression: Expression): string {
   const named = findReferences(expression).flatMap(listReferencePrefixes);
   return objectJson({

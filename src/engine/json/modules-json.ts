@@ -37,7 +37,10 @@ export const instanceFields = ({ address, type, name, key }: InstanceAddressFiel
   };
 };
 
-/** Returns the URN of an instance as a JSON string, or undefined if it has no URN. */
+/**
+ * Returns the URN (uniform resource name) of a resource instance as a JSON string, or undefined if it does not have
+ * one.
+ */
 export const urnJson = (address: string, urnOf: UrnResolver): string | undefined => {
   const urn = urnOf(address);
   return urn === undefined ? undefined : plainJson(urn);

@@ -33,7 +33,7 @@ export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnRes
   const context = { urnOf, declarations: collectDeclarations(configuration) };
   const listOf = (some: readonly PlannedChange[]) =>
     arrayJson(some.map((change) => changeJson(change, context)));
-  // A destroy plan reports no drift, because OpenTofu refreshes in a separate plan before a destroy.
+  // Omit drift from a destroy plan to match OpenTofu, which runs the refresh as a separate plan before a destroy.
   const drifted = changes.filter(({ stored }) => stored !== undefined && plan.mode !== "destroy");
   const relevant = findRelevantAttributes(plan, configuration);
   const checks = checksData(plan.checks);

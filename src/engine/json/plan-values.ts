@@ -45,8 +45,8 @@ export interface PlanValueTrees {
 export const unknownSchema: Type = mapOf(dynamicType);
 
 /**
- * Decodes the three trees into a value of the given type, and marks its sensitive parts. If a part is dynamic or does
- * not match the type, its type is inferred from the JSON structure.
+ * Combines a JSON plan's known data, unknown mask and sensitive mask into one value of the given type. If part of the
+ * data is dynamically typed or does not match, its type is inferred from the JSON.
  */
 export function decodePlanValue(from: PlanValueTrees, type: Type): Value {
   const value = from.unknown === true ? unknownValue(type) : decodeKnownValue(from, type);

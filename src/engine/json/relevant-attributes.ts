@@ -140,8 +140,8 @@ function resolveNamedExpressions(
 }
 
 /**
- * Resolves a module reference to outputs. A reference without a key covers all module instances, and one without an
- * output name covers all outputs.
+ * Returns the module outputs that a reference such as `module.a["x"].out` depends on. If the key is omitted, all module
+ * instances are included. If the output name is omitted, all outputs are included.
  */
 function resolveModuleOutputs(
   name: string,

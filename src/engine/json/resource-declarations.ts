@@ -17,8 +17,8 @@ import type { WrittenSetting } from "./snapshot.ts";
 
 export interface ResourceDeclarationInfo {
   /**
-   * The analyzer findings that `allow_findings` suppresses. The resource's entries come first, then the entries of
-   * enclosing circuits and modules.
+   * The analyzer warnings that `allow_findings` suppresses for this resource. Its own entries come first, followed by
+   * entries inherited from enclosing blocks.
    */
   readonly allowances: readonly AllowedFinding[];
   /**
@@ -44,7 +44,7 @@ export interface ConfigurationDeclarations {
 /** The settings that a resource inherits from its enclosing blocks. */
 interface InheritedSettings extends Pick<ResourceDeclarationInfo, "allowances" | "notifies" | "calls"> {
   readonly login: ReadonlyMap<string, Expression>;
-  /** The source range of the circuit's `hosts` setting, which can also contain login settings. */
+  /** The source range of the enclosing block's `hosts` argument, which can also contain per-host SSH settings. */
   readonly hosts?: SourceRange | undefined;
 }
 

@@ -18,7 +18,10 @@ export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot
   ssh: evaluateLoginDefaults(plan, configuration),
 });
 
-/** Counts the hosts in a plan. Outside circuits, hosts have no names and are identified by their SSH address. */
+/**
+ * Counts the distinct hosts in a plan. Plain `resource` blocks do not have a host name, so their SSH address is used
+ * instead.
+ */
 function countHosts({ changes, leftOut = [], coverage }: Plan): number {
   const names = [...changes, ...leftOut].map(
     ({ host, before, after }) => host ?? getPath(isNull(after) ? before : after, at("ssh", "address"))?.data,
@@ -27,8 +30,8 @@ function countHosts({ changes, leftOut = [], coverage }: Plan): number {
 }
 
 /**
- * Evaluates the provider's `ssh` block. Login secrets must never be stored, so any value that could contain one is
- * omitted.
+ * Evaluates the provider's `ssh` block for the JSON plan. Passwords and keys must never be written to the plan, so any
+ * value that could contain one is omitted.
  */
 function evaluateLoginDefaults(plan: Plan, configuration: Configuration): JsonObject {
   const written = [...getProviderLogin(configuration)].filter(([name]) => !isSecretName(name));

@@ -18,18 +18,20 @@ export type JsonObject = tree.JsonObject<number>;
 export interface Snapshot {
   readonly resource_changes: readonly ResourceChange[];
   readonly conn3x: {
-    /** The planning mode. In `lint` mode, neither hosts nor the state are read, and every instance is a `create`. */
+    /** The planning mode. `lint` mode does not read hosts or the state, so every instance is planned as a `create`. */
     readonly mode: "normal" | "destroy" | "refresh-only" | "lint";
-    /** The total number of hosts, including those that are not selected. */
+    /** The total number of hosts, including hosts that options such as `-limit` exclude. */
     readonly hosts: number;
-    /** The circuits that are applied in several batches, with the hosts in each batch. */
+    /**
+     * The rolling updates in the plan. Each entry names a `circuit` block and lists the hosts in each of its batches.
+     */
     readonly rollouts: readonly {
       readonly circuit: string;
       readonly batches: readonly (readonly string[])[];
     }[];
     /** The instances in the state that options such as `-limit` and `-step` exclude from the run. */
     readonly left_out: readonly ResourceChange[];
-    /** The login defaults from the provider's `ssh` block. Secrets, lists and maps are omitted. */
+    /** The default SSH settings from the provider's `ssh` block. Secrets, lists and maps are omitted. */
     readonly ssh: JsonObject;
   };
   /** The remaining plan fields, such as `prior_state`, `planned_values`, `variables` and `configuration`. */
@@ -54,7 +56,7 @@ export interface ResourceChange {
     readonly after_sensitive: Json;
   };
   readonly conn3x: {
-    /** The name of the host. `host`, `circuit` and `step` are null for resources outside circuits. */
+    /** The name of the host. `host`, `circuit` and `step` are null for a plain `resource` block. */
     readonly host: string | null;
     readonly circuit: string | null;
     readonly step: string | null;
@@ -76,11 +78,11 @@ export interface ResourceChange {
     /** The names of the handlers and steps that a change to this instance triggers. */
     readonly notifies: readonly string[];
     /**
-     * The analyzer rules that `allow_findings` suppresses for this instance. Most rules can ignore this field; it
-     * matters only to rules that count instances.
+     * The names of the analyzer rules that `allow_findings` suppresses for this instance. A rule needs this field only
+     * if it counts instances.
      */
     readonly allowed: readonly string[];
-    /** The existing object on the host that a create adopts, if any. */
+    /** For a create, the object that already exists on the host and will be adopted. Otherwise null. */
     readonly existing: JsonObject | null;
   };
 }

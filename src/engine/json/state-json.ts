@@ -77,7 +77,10 @@ export const storedInstanceJson = (
     urn: urnJson(instanceName.address, urnOf),
   });
 
-/** Formats all outputs as `tofu output -json` does: an indented object from names to `sensitive`, `type` and `value`. */
+/**
+ * Formats all outputs as indented JSON, like `tofu output -json`. Each output has `sensitive`, `type` and `value`
+ * fields.
+ */
 export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
   return indentJson(compactOutputsJson(outputs), 0);
 }

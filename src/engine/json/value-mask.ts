@@ -11,14 +11,16 @@ import { isMarked, isUnknown, type Value } from "../../values/value.ts";
 import type { Json } from "./snapshot.ts";
 
 /**
- * Returns the mask of the sensitive parts of a value.
- *
+ * Builds a mask such as `after_sensitive` in a JSON plan, which is `true` for each sensitive part of a value.
  * @param schema the object's schema. Attributes that it declares sensitive are flagged even if they are null.
  */
 export const sensitiveMask = (value: Value, schema?: BlockSchema): Json =>
   buildMask(value, (inner) => isMarked(inner, "sensitive"), schema);
 
-/** Returns the mask of the unknown parts of a value, or `{}` if the value is fully known. */
+/**
+ * Builds the `after_unknown` mask of a JSON plan, which is `true` for each unknown part of a value. Returns `{}` if the
+ * value is fully known.
+ */
 export const unknownMask = (value: Value): Json => (isWhollyKnown(value) ? {} : buildMask(value, isUnknown));
 
 function buildMask(value: Value, matches: (value: Value) => boolean, schema?: BlockSchema): Json {

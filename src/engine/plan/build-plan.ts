@@ -93,8 +93,8 @@ function pendingRemovals({ selection, refreshed, planned }: PlanningState): read
 }
 
 /**
- * Adds a result for every configured check to the plan. A check that was not evaluated is `unknown` in a targeted or
- * destroy run. In a full run it can only be a check with zero instances, so it passes.
+ * Adds a result for every configured check to the plan. In a targeted or destroy run, checks that were not evaluated
+ * are `unknown`. In a full run they pass, because they can only belong to objects with zero instances.
  */
 function withChecks(
   plan: Plan,
@@ -117,7 +117,10 @@ const emptyPlanResult = {
   forgotten: new Set<string>(),
 } satisfies Partial<PlanningResult>;
 
-/** The refreshed instances, plus the host concurrency limiter and login cache that planning reuses. */
+/**
+ * The refreshed instances, plus the host concurrency limiter and the cache of SSH settings, which are reused for
+ * planning.
+ */
 type RefreshResult = Pick<PlanningState, "refreshed" | "interruptedCreates" | "deposed" | "window" | "share">;
 
 async function readHosts(options: PlanningOptions, problems: DiagnosticCollector): Promise<RefreshResult> {
@@ -174,10 +177,9 @@ function createPlanningState(
 }
 
 /**
- * Plans all configured resources, then evaluates named values, checks and output preconditions, and validates imports
- * and moves.
- *
- * @returns the results of the checks and conditions that this run evaluates
+ * Plans all configured resources, then evaluates locals, module variables, checks and output preconditions. It also
+ * validates `import` and `moved` blocks.
+ * @returns the results of the checks and conditions that were evaluated
  */
 async function planConfigured(
   planning: PlanningState,
@@ -207,7 +209,7 @@ function planOutputsForMode(
   return selection.isPartial ? keepStoredIfUnknown(outputs) : outputs;
 }
 
-/** Reports import blocks that target an instance key which the resource does not have. */
+/** Reports an error for each `import` block whose instance key is not in the resource's `count` or `for_each`. */
 function reportUnplannedImports({ imports, planned }: PlanningState, problems: DiagnosticCollector): void {
   for (const target of imports.values()) {
     const instances = planned.get(target.resource);
@@ -253,8 +255,8 @@ export function checkReplaceAddresses(
 }
 
 /**
- * Selects the objects from an interrupted run that planning should take into account. These are all partially created
- * objects, plus any object from an interrupted update whose predecessor no longer exists on the host.
+ * Filters the objects that an interrupted apply left behind. Objects from an interrupted create are always kept.
+ * Objects from an interrupted update are kept only if the object in the state no longer exists on the host.
  */
 function filterInterruptedObjects(
   interruptedCreates: RefreshedInstances,

@@ -1,4 +1,7 @@
-/** @module Determines which changes to other instances cause an instance's planned change (rule X4). */
+/**
+ * @module Works out which changed dependencies cause a resource to change, so that the plan can show the reason (rule
+ * X4).
+ */
 
 import { isChanging, withCauses } from "../../revision/dependency-causes.ts";
 import type { DependencyChange } from "../../revision/plan-decision.ts";
@@ -29,8 +32,8 @@ export function changingDependencies(
 const changingLists = new WeakMap<readonly PlannedInstance[], Map<InstanceKey, PlannedInstance>>();
 
 /**
- * Returns the instances of a resource that are updated or replaced. The result is cached for all instances that refer
- * to the resource.
+ * Returns the instances of a resource that will be updated or replaced. The result is cached, because many other
+ * instances may refer to the same resource.
  */
 function indexChangingInstances(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
   const known = changingLists.get(instances);
@@ -90,7 +93,8 @@ export function findReferencedInstances(
       continue;
     }
     for (const other of instances.values()) {
-      // Within a circuit, a reference to another step covers only that step's instances on the same host.
+      // When a step refers to another step in the same `circuit` block, it depends only on the instances on its own
+      // host.
       const elsewhere = other.subject.circuit === subject.circuit && other.subject.host !== subject.host;
       if (!elsewhere) found.add(other);
     }

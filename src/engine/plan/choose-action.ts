@@ -1,4 +1,7 @@
-/** @module Chooses the action for an instance from the provider's plan and the engine's own reasons for replacement. */
+/**
+ * @module Chooses whether to create, update or replace an instance, based on the provider's plan and on overrides such
+ * as `-replace` or a tainted object.
+ */
 import type { PlanResponse } from "../../core/index.ts";
 import type { Decision, Reason } from "../../revision/plan-decision.ts";
 import { at } from "../../values/path.ts";
@@ -6,8 +9,8 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /**
- * Returns the reason that forces the replacement of an object, if any. As in OpenTofu core, a trigger takes precedence
- * over a tainted object, which takes precedence over `-replace`.
+ * Returns the reason for a forced replacement, if any. As in OpenTofu, `replace_triggered_by` takes precedence, then a
+ * tainted object, then `-replace`.
  */
 export function forcedReplacement(
   { stored }: RefreshedInstance,
@@ -17,7 +20,10 @@ export function forcedReplacement(
   return stored.tainted && !isTriggered ? { kind: "last_apply_failed" } : replacing;
 }
 
-/** Chooses the action from the provider's plan, and adds the reasons that only the engine can determine. */
+/**
+ * Chooses the action from the provider's plan, and adds reasons that the provider cannot see, such as `-replace` or an
+ * object that was deleted outside Conn3x.
+ */
 export function chooseAction(
   { planned, requiresReplace, decision: { reasons } }: PlanResponse,
   existing: RefreshedInstance | undefined,

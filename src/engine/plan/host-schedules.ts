@@ -1,4 +1,4 @@
-/** @module Computes the host schedules of the circuits in a run. */
+/** @module Computes how the apply proceeds across hosts: their batches, their order and how failures are handled. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
@@ -13,8 +13,8 @@ import { instanceLocation } from "./instance-diagnostics.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /**
- * Returns the host schedule of each circuit that sets a rollout or a non-default `order` or `on_failure`, indexed by
- * circuit name.
+ * Computes the host batches, ordering and failure policy for each `circuit` block, keyed by name. Blocks that leave
+ * `rollout`, `order` and `on_failure` at their defaults are omitted.
  */
 export function buildHostSchedules(
   loaded: LoadedConfiguration,

@@ -10,9 +10,8 @@ import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts"
 import { nullValue, objectValue, type Value } from "../../values/value.ts";
 
 /**
- * Returns the configured object with the values at the ignored paths taken from the stored object.
- *
- * @param stored the stored object, which must conform to the schema
+ * Applies `ignore_changes`: returns the configuration with each ignored attribute replaced by its value in the state.
+ * @param stored the object in the state, which must conform to the schema
  */
 export function applyIgnoreChanges(
   schema: BlockSchema,

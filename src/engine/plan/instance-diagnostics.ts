@@ -20,8 +20,8 @@ export function instanceLocation(instance: StepIdentity): DiagnosticLocation {
 }
 
 /**
- * Creates a callback that reports diagnostics for one instance and adds location details to those without a source
- * range. The callback returns true if none of the diagnostics is an error.
+ * Creates a callback that reports diagnostics for one resource instance. If a diagnostic lacks a source range, the
+ * instance's location is added. The callback returns false if there were errors.
  */
 export function createInstanceReporter(
   problems: DiagnosticCollector,

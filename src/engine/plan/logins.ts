@@ -28,11 +28,11 @@ import { unknownResources } from "../evaluate/resources/resource-values.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
 export interface LoginLookup {
-  /** Returns the configured login of an instance, or undefined if it cannot be evaluated before planning. */
+  /** Returns an instance's configured SSH settings, or undefined if they cannot be evaluated before planning. */
   forInstance(resource: string, key: InstanceKey): Value | undefined;
   /**
-   * Returns the login for a circuit's host, taken from the first step whose login is known. The circuit name may omit
-   * the module path.
+   * Returns the SSH settings for a host in the named `circuit` block, taken from the first step in which they are fully
+   * known. The name may omit the module path.
    */
   forHost(circuit: string, host: string): Value | undefined;
   /**
@@ -46,7 +46,7 @@ export interface LoginLookup {
 }
 
 interface InstanceRef {
-  /** The address of its resource. */
+  /** The resource address, without the instance key. */
   readonly address: string;
   readonly key: InstanceKey;
 }
@@ -80,7 +80,9 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
     return failed || !isWhollyKnown(login) ? undefined : withoutMarks(login);
   };
   const circuits = new Map<string, ReadonlyMap<string, readonly InstanceRef[]>>();
-  /** Returns a circuit's instances grouped by host, with one instance per step. */
+  /**
+   * Groups the resource instances of a `circuit` block by host, keeping only the first instance of each step on a host.
+   */
   const instancesByHost = (circuit: string): ReadonlyMap<string, readonly InstanceRef[]> => {
     const known = circuits.get(circuit);
     if (known !== undefined) return known;
@@ -107,7 +109,7 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
     }
   }
   const endpoints = new Map<string, ReadonlyMap<SshEndpoint, Value>>();
-  /** Returns the logins of a circuit's hosts, indexed by endpoint. */
+  /** Returns the SSH settings of each host in a `circuit` block, keyed by address and port. */
   const byEndpoint = (circuit: string): ReadonlyMap<SshEndpoint, Value> => {
     const known = endpoints.get(circuit);
     if (known !== undefined) return known;
@@ -145,10 +147,13 @@ function withoutMarks(login: Value): Value {
   return unmarkDeep(login).value;
 }
 
-/** The login settings that a step may override: privilege escalation and the command timeout. */
+/** The SSH settings that an individual step may override: privilege escalation and the command timeout. */
 const stepLoginSettings = new Set(["become", "become_user", "become_method", "command_timeout"]);
 
-/** Returns `login` with the become settings and command timeout of `old`. */
+/**
+ * Returns the current SSH settings (`login`), but keeps the `become` settings and command timeout from the state
+ * (`old`).
+ */
 function withStoredStepSettings(old: Value, login: Value): Value {
   if (!isEntries(old.data) || !isEntries(login.data)) return login;
   const own = [...old.data].filter(([name]) => stepLoginSettings.has(name));

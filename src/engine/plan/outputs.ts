@@ -14,7 +14,8 @@ import type { MutableState } from "../state/state.ts";
 import { outputValue } from "../state/stored-object.ts";
 
 /**
- * Adjusts the output changes for a partial run, so that an output whose new value is unknown keeps its stored value.
+ * Keeps an output's value from the state if its new value is unknown. This is used in targeted runs, where an output
+ * may depend on excluded resources.
  */
 export function keepStoredIfUnknown(outputs: readonly OutputChange[]): readonly OutputChange[] {
   return outputs.map((output) => {
@@ -52,8 +53,8 @@ export function planOutputs(
 }
 
 /**
- * Evaluates all local values and all variables and outputs of child modules, so that their errors are found even if
- * nothing refers to them. The scope factory reports the errors.
+ * Evaluates all locals and the variables and outputs of child modules, so that errors are reported even in unused
+ * values.
  */
 export function evaluateNamedValues(scopes: ScopeFactory, { modules }: LoadedConfiguration): void {
   for (const module of modules) {

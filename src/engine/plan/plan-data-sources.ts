@@ -13,8 +13,7 @@ import type { PlanningState } from "./planning-state.ts";
 import { readData } from "./read-data-source.ts";
 
 /**
- * Reads or defers each instance of a data source and adds it to `planning.reads`.
- *
+ * Reads each instance of a data source, or defers the read until apply, and records the result in `planning.reads`.
  * @returns false if errors were reported
  */
 export async function planData(

@@ -41,7 +41,7 @@ import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The evaluated configuration of one instance. */
 export interface EvaluatedInstanceConfig {
-  /** The configured object, with its marks removed. */
+  /** The configured values, with their sensitive and ephemeral marks removed. */
   readonly config: Value;
   /** The paths in `config` that were marked as sensitive or ephemeral. */
   readonly marks: readonly MarkedPath[];
@@ -59,11 +59,11 @@ export interface InstanceToPlan {
   readonly refreshed: RefreshedInstance | undefined;
   /** The object that an interrupted run had started to create, if any. */
   readonly interruptedCreate: RefreshedInstance | undefined;
-  /** Whether an interrupted run had started to change the stored object. */
+  /** Whether an earlier apply was interrupted while updating this object, which may therefore be partly updated. */
   readonly unsettled: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
-  /** Interns logins, so that instances with equal logins share one value. */
+  /** Deduplicates SSH settings, so that instances on the same host share one copy in memory. */
   readonly share: ValueInterner;
   /** Returns the planned changes of the instances that this instance refers to. */
   readonly dependencies: (
@@ -167,8 +167,8 @@ function toPlannedInstance(
 }
 
 /**
- * Adds the attributes that the schema declares sensitive to an instance's sensitive paths. Most instances have no paths
- * of their own and share one array to save memory.
+ * Adds the attributes that the schema declares sensitive to an instance's sensitive paths. If the configuration does
+ * not add any paths, a shared array is returned to save memory.
  */
 function withSchemaMarks(
   marks: readonly MarkedPath[],
@@ -179,7 +179,10 @@ function withSchemaMarks(
   return marks.length === 0 ? reported : [...marks, ...reported];
 }
 
-/** Returns a no-op plan for an instance that is not selected, or undefined if the instance is not in the state. */
+/**
+ * Returns a no-op plan for an instance that options such as `-target` exclude, or undefined if the instance is not in
+ * the state.
+ */
 export function planUnselectedInstance({
   loaded,
   subject,
@@ -209,7 +212,8 @@ export function planUnselectedInstance({
 }
 
 /**
- * Evaluates an instance's configuration and separates the marks from the value. Returns undefined if evaluation fails.
+ * Evaluates an instance's configuration and returns the plain value together with its sensitive and ephemeral paths.
+ * Returns undefined if evaluation fails.
  */
 export function evaluateInstanceConfig(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
@@ -249,8 +253,8 @@ interface ProviderPlanResponses {
 const noPrivate = new Uint8Array();
 
 /**
- * Returns the private data to send to the provider. Passing the data of an interrupted create keeps the provider from
- * mistaking that object for a pre-existing one.
+ * Returns the private state to send to the provider. After an interrupted create, the data from that attempt is sent,
+ * so that the provider does not treat the half-created object as pre-existing.
  */
 function priorPrivateData(
   existing: RefreshedInstance | undefined,
@@ -285,8 +289,8 @@ async function requestPlans(
     sensitivePaths: marks.map(({ path }) => path),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
-    // A replacement is planned without prior state, which would bypass the disk UUID check. Plan against the existing
-    // object first, so that the wrong disk is rejected.
+    // A replacement is planned without prior state, which would skip the check that a disk still has the expected UUID.
+    // Plan against the existing object first, so that a swapped disk is reported as an error.
     if (existing !== undefined && hasIdentityError(existing.object)) {
       const checked = await provider.planResource({ ...createRequest, prior: existing.object });
       if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };
@@ -300,7 +304,10 @@ async function requestPlans(
   return { first, final: replaces ? await provider.planResource(createRequest) : first };
 }
 
-/** Extends the provider's decision with forced replacements, `create_before_destroy` and changing dependencies. */
+/**
+ * Builds the final action and reasons for an instance by combining the provider's plan with forced replacements,
+ * `create_before_destroy` and changed dependencies.
+ */
 function buildDecision(
   { first }: ProviderPlanResponses,
   { loaded, refreshed, replacing }: InstanceToPlan,

@@ -1,4 +1,7 @@
-/** @module Runs external engine commands with a shared program, environment and cancellation signals. */
+/**
+ * @module Runs OpenTofu or Terraform commands. All commands in a run use the same executable, environment and abort
+ * signals.
+ */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
@@ -11,7 +14,7 @@ import { type EngineProgram, engineEnvironment, queryEnvironment } from "./engin
 import { type ProcessResult, runEngine } from "./engine-process.ts";
 import { stripErrorFormatting } from "./stderr-parser.ts";
 
-/** Runs the engine commands that belong to one Conn3x command. */
+/** Runs the OpenTofu or Terraform subcommands, such as `plan` and `show`, that one Conn3x command needs. */
 export interface EngineCommandRunner {
   readonly program: EngineProgram;
   /** The environment variables for the engine's commands. */
@@ -38,9 +41,9 @@ export interface StreamedCommandResult extends Pick<JsonOutputParser, "diagnosti
 export interface EngineCommandRunnerOptions {
   readonly program: EngineProgram;
   readonly configuration: Configuration;
-  /** The environment variables that attach the Conn3x provider. */
+  /** The environment variables (`TF_REATTACH_PROVIDERS`) that point the engine to the running Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
-  /** Checks whether a diagnostic applies to a whole host. */
+  /** Checks whether a diagnostic is about a whole host, such as a failed connection, rather than one resource. */
   readonly isHostDiagnostic: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
   readonly signal: AbortSignal | undefined;

@@ -14,13 +14,16 @@ export const stripErrorFormatting = (stderr: string): string =>
     .join("\n")
     .trim();
 
-/** Matches the advice in the engine's lock errors to use `-lock=false`, an option that Conn3x commands do not have. */
+/**
+ * Matches the sentence in state lock errors that suggests `-lock=false`. It is removed because Conn3x does not support
+ * that option.
+ */
 const disableLockingAdvice =
   /\s+For most commands, you can disable locking with the "-lock=false"\s+flag, but this is not recommended\./;
 
 /**
- * The advice for a dependency cycle after steps were reordered. A refresh merges the stored dependencies with the
- * configured ones, and after a reordering they contradict each other.
+ * The hint for a dependency cycle caused by reordering steps. A refresh merges the dependencies in the state with the
+ * configured dependencies, so the old and new order together form a cycle.
  */
 const reorderedAdvice =
   "This cycle occurs when steps or handlers are reordered, for example with depends_on = [handler.NAME], and replaced in the same run. To resolve it, apply once with -refresh=false.";

@@ -1,6 +1,6 @@
 /**
- * @module Serves the Conn3x provider from this process so that an external engine can attach to it. This keeps host
- * connections open between engine commands and makes the provider's decisions available to Conn3x.
+ * @module Serves the Conn3x provider from this process so that OpenTofu or Terraform can attach to it. This keeps SSH
+ * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 import { withConflictChecks } from "../../../../provider/conflict-checks.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
@@ -28,13 +28,13 @@ export interface AttachedProvider {
   readonly log: ProviderSideChannel;
   readonly findUnsentFields: ExtraDiagnosticFieldsLookup;
   /**
-   * Runs `work` with a provider that treats every host as unreachable and does not record its decisions. This is used
-   * to enumerate instances without contacting hosts.
+   * Runs `work` while the provider treats every host as unreachable and its calls are not recorded. This is used to
+   * list resource instances without connecting to hosts.
    */
   withoutHosts<T>(work: () => Promise<T>): Promise<T>;
   /**
-   * Enables conflict checks in the provider, to catch conflicts between values that only become known during the apply.
-   * Before this call, conflicts are checked on the finished plan, which gives errors with resource addresses.
+   * Makes the provider check during the apply whether two resources manage the same object. This is only needed if some
+   * values were unknown at plan time. Otherwise the finished plan has already been checked.
    */
   beginApply(): void;
   /** Stops serving the provider. The SSH sessions stay open. */
@@ -43,17 +43,19 @@ export interface AttachedProvider {
 
 export interface ProviderAttachOptions {
   /**
-   * The SSH session pool for the whole command. Each engine connection has its own provider, and all of them share this
-   * pool.
+   * The SSH session pool for the whole command. A new provider is created each time OpenTofu connects, and they all
+   * share this pool.
    */
   readonly sessions: SessionPool;
   /** The instances in the state. They are used to batch the refresh into one round trip per host. */
   readonly stored: Promise<readonly EngineStateInstance[]>;
-  /** Resolves the logins for reading stored instances. Defaults to the logins in the state. */
+  /** Looks up the SSH settings for refreshing each instance. By default, the settings stored in the state are used. */
   readonly logins?: RefreshLoginResolverFactory | undefined;
-  /** An existing provider log to continue. Defaults to a new log. */
+  /**
+   * An existing record of provider calls to add to, such as the record from a saved plan. Defaults to an empty record.
+   */
   readonly log?: ProviderSideChannel | undefined;
-  /** Returns the objects to import and their configured logins. */
+  /** Returns the objects to import and the SSH settings of their hosts. */
   readonly imports?: (() => ImportLoginInput) | undefined;
 }
 

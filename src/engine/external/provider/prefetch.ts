@@ -1,10 +1,8 @@
 /**
- * @module Reads all instances of a host together, although the engine requests them one at a time.
- *
- * The engine reads an instance only after its dependencies, so a circuit with twenty steps would need twenty round
- * trips. Instead, the first read of a host fetches all of its stored instances in one round trip, using the host's
- * configured login. Later requests are served from those responses. Each response is used only once, because a repeated
- * request needs current data.
+ * @module Speeds up the refresh by reading all resources on a host at once.
+ * OpenTofu reads a resource only after its dependencies, so twenty consecutive steps would need twenty SSH round trips.
+ * Instead, the first read for a host fetches all of that host's resources, and later reads use the cached responses.
+ * Each response is used only once, because a repeated read needs current data.
  */
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
@@ -15,11 +13,10 @@ import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { ConfiguredLoginOverride, RefreshLoginResolverFactory } from "../state/stored-logins.ts";
 
 /**
- * Wraps a provider so that the first read of a host prefetches all of that host's stored instances.
- *
- * @param provider the provider for one engine connection, which serves one provider configuration
+ * Wraps a provider so that the first read for a host also prefetches every other resource on that host.
+ * @param provider the provider that serves one connection from OpenTofu or Terraform
  * @param stored the instances in the state, or an empty list if the state cannot be read
- * @param logins resolves the configured logins; defaults to the logins in the state
+ * @param logins looks up the configured SSH settings. By default, the settings in the state are used.
  */
 export function withPrefetch(
   provider: Provider,
@@ -33,7 +30,8 @@ export function withPrefetch(
   return {
     ...provider,
     async readResource(request) {
-      // The index is built lazily, because most engine connections never read a resource.
+      // Build the index on the first read. OpenTofu connects to the provider several times, and most of those
+      // connections never read a resource.
       index ??= stored.then((instances) => buildPrefetchIndex(provider, instances, logins));
       const known = await index;
       const key = requestKey(request.type, request.current, request.private);
@@ -76,9 +74,12 @@ interface PrefetchRead {
 }
 
 interface PrefetchGroupLookup {
-  /** Maps the key of each read request to its group, which identifies a provider configuration and a host. */
+  /**
+   * Maps each read request to the group that it is prefetched with. There is one group per provider configuration and
+   * host.
+   */
   readonly groups: ReadonlyMap<string, string>;
-  /** The instances that have not been read yet, keyed by group. */
+  /** The read requests that have not been sent yet, grouped by provider configuration and host. */
   readonly members: Map<string, readonly PrefetchRead[]>;
   /** The configured SSH settings that override outdated ones in the state, keyed by read request. */
   readonly logins: ReadonlyMap<string, ConfiguredLoginOverride>;

@@ -1,10 +1,9 @@
 /**
- * @module Records the attached provider's decisions, its failed reads and the objects that it left on hosts. The
- * plug-in protocol has no fields for this information.
- *
- * The protocol does not identify the instance in a call either, so entries are keyed by object value, and instances
- * with equal objects share an entry. A token in the planned private data would be unique to an instance. However,
- * `show -json` omits private data, and engines change the internal format of plan files without notice.
+ * @module Records information that the provider protocol cannot carry: why each change was planned, which reads failed,
+ * and which objects were left on their hosts.
+ * Provider calls do not include a resource address, so entries are keyed by attribute values, and identical instances
+ * share an entry. A unique token in the private data would avoid this, but `show -json` omits private data and the plan
+ * file format is not stable.
  */
 
 import {
@@ -41,26 +40,28 @@ export interface ProviderSideChannel {
    */
   watch(provider: Provider): Provider;
   /**
-   * Looks up the provider's decision for a change.
-   *
+   * Returns the action and reasons that the provider chose when it planned a change.
    * @param prior the prior object, or null for a creation or a forced replacement
    * @param planned the planned object, which for a replacement is the new object
-   * @returns the decision, or undefined if none was recorded
+   * @returns the decision, or undefined if the change was not recorded
    */
   decision(type: string, prior: Value, planned: Value): Decision | undefined;
   /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
   retryRead(change: PlannedChange): Promise<ReadResponse> | undefined;
-  /** Checks whether the engine requested a read of a stored object, regardless of the result. */
+  /** Checks whether OpenTofu or Terraform tried to refresh a resource instance, even if the read failed. */
   wasRead(type: string, stored: Value): boolean;
-  /** Checks whether a diagnostic came from a read and applies to the whole host rather than to one instance. */
+  /**
+   * Checks whether a diagnostic from the refresh is about the whole host, such as a failed connection, rather than one
+   * resource.
+   */
   isHostDiagnostic(diagnostic: Diagnostic): boolean;
-  /** Checks whether a deletion left the object on its host. */
+  /** Checks whether a destroyed resource was only removed from the state, leaving the real object on the host. */
   wasKept(type: string, prior: Value): boolean;
   /**
-   * Checks whether a step with a result, such as `command`, needed no operations. Always returns false if its
-   * inputs were unknown at plan time.
+   * Checks whether a step such as `command` turned out to have nothing to do during the apply. Always returns false if
+   * its inputs were unknown at plan time.
    */
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
@@ -73,34 +74,45 @@ export interface ProviderSideChannel {
    */
   adopt(type: string, planned: Value): void;
   /**
-   * Returns the aliases that the host reported for an object during the refresh, or undefined if this process did not
-   * refresh it.
+   * Returns the other names that the refresh found for an object on its host, or undefined if this process did not
+   * refresh the object.
    */
   realNames(type: string, prior: Value): RealNames | undefined;
-  /** Returns the description of a refreshed object's drift, in a form that can be spread into its planned change. */
+  /**
+   * Returns the details of the drift that the refresh found for a resource, as an object to spread into its
+   * `PlannedChange`.
+   */
   differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
-  /** Sets the login to use instead of the stored login when an object is deleted. */
+  /**
+   * Sets the SSH settings to use when a resource is deleted, overriding the possibly outdated settings in the state.
+   */
   setDeletionLogin(type: string, prior: Value, login: Value): void;
   /**
-   * Hides the command output for a resource instance. It is used if a sensitive value is assigned to an ordinary
-   * attribute, because the output could leak that value.
+   * Hides the command output for a resource instance. This is needed when a sensitive value is assigned to a
+   * non-sensitive attribute, because the output could leak that value.
    */
   hideOutput(type: string, prior: Value, planned: Value): void;
   /**
-   * Returns the data for detecting conflicts between a planned object and other instances, or undefined if no such
-   * object was planned.
+   * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
+   * the resource was not planned.
    */
   desiredObject(type: string, planned: Value): DesiredObject | undefined;
   /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
-  /** Returns the entries that a saved plan needs, in a form that can be serialised as JSON. */
+  /** Returns the recorded data that must be stored in a saved plan file, as JSON-serialisable values. */
   serialise(): SavedSideChannelData;
 }
 
-/** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
+/**
+ * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
+ * the same object.
+ */
 export type DesiredObject = Pick<PlannedInstance, "wanted" | "realNames">;
 
-/** The part of a provider log that is stored in a saved plan. */
+/**
+ * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply
+ * time.
+ */
 export interface SavedSideChannelData {
   readonly decisions: readonly {
     readonly prior: string;
@@ -124,9 +136,8 @@ const diagnosticKey = ({ severity, summary, detail }: Diagnostic): string =>
   JSON.stringify([severity, summary, detail.trim()]);
 
 /**
- * Creates a provider log.
- *
- * @param saved the serialised entries of an earlier log to start from
+ * Creates the side channel that records the results of provider calls.
+ * @param saved previously recorded data to start from, such as the data in a saved plan
  */
 export function createProviderLog(
   saved: SavedSideChannelData = { decisions: [], unread: [], read: [], keeps: [] },
@@ -218,8 +229,8 @@ export function createProviderLog(
       const found = entries.get(objectKey(type, prior)) ?? [];
       const key = valueKey(planned);
       const exact = found.findLast((entry) => entry.planned === key);
-      // The engine plans a replacement twice and shows the second result, which may differ from the recorded value. If
-      // no entry matches exactly, fall back to the latest `replace` decision.
+      // OpenTofu plans a replacement twice and shows the second result, which may differ from the recorded value. If
+      // there is no exact match, use the most recent `replace` entry.
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),

@@ -1,4 +1,7 @@
-/** @module Computes the outcome of an external engine's apply from its events. */
+/**
+ * @module Builds the apply summary (created, updated, deleted, failed) from the events that OpenTofu or Terraform
+ * emitted.
+ */
 import { failureReason } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { fromJson, typeFromJson } from "../../../values/json/json.ts";
@@ -31,7 +34,7 @@ export function computeApplyOutcome(
       event.kind === "apply_complete" ? [`${event.action} ${event.subject.address}`] : [],
     ),
   );
-  // The engine emits no events for an instance that it only removes from the state.
+  // OpenTofu does not emit events for an instance that is only removed from the state.
   const isForgotten = ({ decision }: PlannedChange): boolean =>
     decision.keeps === "forgotten" && streamed.status === 0;
   const isCompleted = (change: PlannedChange): boolean =>
@@ -57,8 +60,8 @@ export function computeApplyOutcome(
   const deletions = activeChanges.filter(
     (change) => change.decision.action === "delete" && isCompleted(change),
   );
-  // A change without events counts as unapplied only if the apply failed. After a successful apply, it was an update
-  // that turned out to be a no-op, for which the engine emits no events.
+  // OpenTofu does not emit events for an update that turns out to be a no-op. A change without events therefore counts
+  // as unapplied only if the apply failed.
   const missing =
     streamed.status === 0
       ? []
@@ -86,7 +89,7 @@ export function computeApplyOutcome(
 const countImports = ({ changes }: Plan): number =>
   changes.filter(({ importing }) => importing !== undefined).length;
 
-/** Returns the action whose completion finishes a change. For a replacement, this is the creation. */
+/** Returns the last action that a change performs. For a replacement, this is `create`. */
 const getFinalAction = ({ decision: { action } }: PlannedChange) =>
   action === "replace" ? "create" : action;
 

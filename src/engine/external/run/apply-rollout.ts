@@ -1,6 +1,6 @@
 /**
- * @module Applies a rollout with an external engine. Each host batch is refreshed and planned again just before it is
- * applied.
+ * @module Applies changes to hosts in batches (a rollout) using OpenTofu or Terraform. Each batch is refreshed and
+ * planned again just before it is applied.
  */
 
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";

@@ -48,8 +48,8 @@ import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./pla
 import { splitIntoStages } from "./rollout.ts";
 
 /**
- * Starts a run by writing the compiled files, attaching the provider and running the engine's `plan`. Problems with the
- * engine, the configuration, the state or a host are returned in the run's diagnostics instead of being thrown.
+ * Starts a run: writes the generated OpenTofu configuration, starts the provider and runs `plan`. Problems with the
+ * engine, the configuration, the state or a host are returned as diagnostics instead of being thrown.
  */
 export async function startExternalRun(options: ExternalRunOptions): Promise<PlanApplyRun> {
   const known = lazyKnownConfiguration(options.configuration, options.inputs);
@@ -120,11 +120,10 @@ async function planInSession(
 }
 
 /**
- * Checks that the engine's plan is compatible with options such as `-limit` and `-step`, and filters it down to the
- * selected changes.
- *
- * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains the selected changes.
- *   `taken` contains every change that the engine included, all of which a rollout must target.
+ * Checks that OpenTofu's plan stays within options such as `-limit` and `-step`, and filters it down to the selected
+ * changes.
+ * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains only the selected
+ *   changes. `taken` contains everything that OpenTofu planned, and is used to split the apply into host batches.
  */
 function checkAndNarrowPlan(
   fullPlan: Plan,

@@ -70,7 +70,10 @@ export function createJsonOutputParser({
     return type === "apply_errored" ? { kind: type, subject, action, at, elapsed } : undefined;
   };
 
-  /** The host-level diagnostics that have been reported. The engine repeats them for every instance on the host. */
+  /**
+   * The host-wide diagnostics, such as connection errors, that were already reported. OpenTofu repeats them for every
+   * resource on the host, so duplicates are dropped.
+   */
   const reportedHostDiagnostics = new Set<string>();
   const isRepeatedHostDiagnostic = ({ address, severity, summary, detail, host }: Diagnostic): boolean => {
     if (address !== undefined || host === undefined) return false;

@@ -1,6 +1,4 @@
-/**
- * @module Runs the engine's `plan` and `apply`.
- */
+/** @module Runs the `plan` and `apply` commands of OpenTofu or Terraform. */
 
 import type { Configuration } from "../../../compiler/index.ts";
 import { keepObject, plansAdoption, providerSchema, removesObject } from "../../../core/index.ts";
@@ -86,7 +84,7 @@ export async function runEnginePlan(
     : streamed;
 }
 
-/** The exit status that indicates that the operating system could not start the engine. */
+/** The exit status that is reported when the OpenTofu or Terraform process could not be started. */
 const startFailureStatus = 127;
 
 const tooManyTargetsError = (
@@ -100,8 +98,8 @@ const tooManyTargetsError = (
   );
 
 /**
- * Returns the arguments that pass targets to the engine. A host batch can have more targets than fit on a command line,
- * so they are written to a file for OpenTofu. Terraform has no such option.
+ * Returns the `-target` arguments for a plan. There may be too many targets for a command line, so OpenTofu receives
+ * them in a file. Terraform does not support this.
  * Source: https://opentofu.org/docs/cli/commands/plan/, `-target-file`
  */
 function targetArguments(
@@ -223,8 +221,8 @@ export function convertEnginePlan(
 }
 
 /**
- * Records the objects that the engine marks as sensitive, so that the provider hides command and host output that could
- * contain their values.
+ * Records which resources have sensitive values in the plan, so that the provider hides any command output that could
+ * leak them.
  */
 function hideSensitiveOutput(changes: Plan["changes"], log: ProviderSideChannel): void {
   for (const { type, decision, before, after } of changes) {
@@ -234,7 +232,7 @@ function hideSensitiveOutput(changes: Plan["changes"], log: ProviderSideChannel)
     const known = { sensitive: schemaMarks(schema) };
     if (!hasUndeclaredSecrets(known, [...prior.paths, ...planned.paths])) continue;
     if (!isNull(before)) log.hideOutput(type, prior.value, planned.value);
-    // The new object of a replacement is created with a null prior object.
+    // When a resource is replaced, the create request has a null prior state, so register that combination as well.
     if (!isNull(after)) log.hideOutput(type, nullValue(planned.value.type), planned.value);
   }
 }
@@ -259,8 +257,8 @@ function recordDeletionLogins(
 }
 
 /**
- * Marks the deletions that only remove an instance from the state and leave its object on the host. This was decided
- * earlier, either by a previous plan in this run or by the saved plan.
+ * Marks the deletions that only remove a resource from the state and leave the real object on the host. The list of
+ * these resources comes from an earlier plan in this run or from the saved plan file.
  */
 const markKeptObjects = (changes: Plan["changes"], log: ProviderSideChannel): Plan["changes"] =>
   changes.map((change) => {
@@ -298,9 +296,12 @@ function markUnreadInstances(
   });
 }
 
-/** The options of a run by an external engine. */
+/** The options for a plan and apply that use OpenTofu or Terraform instead of the embedded engine. */
 export interface ExternalRunOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
-  /** The variable values, lowest precedence first. Conn3x needs them to evaluate the hosts and rollouts of circuits. */
+  /**
+   * The input variable values, lowest precedence first. Conn3x needs them to evaluate host lists and batch sizes
+   * itself.
+   */
   readonly inputs: readonly VariableInput[];
   readonly mode: Plan["mode"];
   readonly refresh: boolean;

@@ -1,6 +1,6 @@
 /**
- * @module Creates the {@link PlanApplyRun} objects for a plan that is applied in one pass and for a run that failed to produce a
- * plan.
+ * @module Creates {@link PlanApplyRun} objects for two cases: a plan that is applied with a single `apply` command, and
+ * a failed plan that cannot be applied.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";

@@ -18,11 +18,10 @@ import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 export const stateDumpMessage = "Emergency state dump";
 
 /**
- * Writes a dumped state to a fallback file in the first directory that is writable.
- *
+ * Rescues a state that OpenTofu or Terraform failed to save by writing it to the first writable directory.
  * @param state the state, in the format of a state file
  * @param directories the directories to try, in order
- * @returns an error that gives the path of the file, or that lists the instances if the state could not be written
+ * @returns an error that contains the path of the file, or a list of the lost instances if every write failed
  */
 export async function rescueState(
   state: Json,

@@ -1,6 +1,6 @@
 /**
- * @module Implements rollouts for external engines, which do not support them natively. Each host batch is planned and
- * applied separately, with its instances as targets.
+ * @module Implements rolling updates for OpenTofu and Terraform, which do not support them natively. Each batch of
+ * hosts is planned and applied separately using `-target`.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -17,32 +17,36 @@ import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
-/** A part of a plan that is applied with a single invocation of the engine. */
+/** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
 export interface RolloutStage {
-  /** The circuit that is rolled out, or undefined for the final stage, which contains all remaining changes. */
+  /**
+   * The name of the `circuit` block that this host batch belongs to. It is undefined for the final stage, which applies
+   * all remaining changes.
+   */
   readonly circuit: string | undefined;
   /** The zero-based index of the host batch. */
   readonly batch: number;
-  /** The number of hosts that may fail before the circuit's rollout stops. */
+  /** The number of hosts that may fail before the remaining batches are skipped. */
   readonly maxFailures: number;
   /** The time to wait before the stage starts, in milliseconds. */
   readonly pause: number;
   readonly changes: readonly PlannedChange[];
-  /** Returns the circuits that must complete without failures before the given circuit can start. */
+  /**
+   * Returns the `circuit` blocks that the given block depends on. They must succeed on every host before it can start.
+   */
   readonly after: (circuit: string | undefined) => ReadonlySet<string>;
 }
 
 export interface RolloutConfiguration {
   readonly configured: Pick<LoadedConfiguration, "circuits" | "resources">;
   readonly inventory: Inventory;
-  /** Creates the scope for evaluating the rollout settings in a module. */
+  /** Creates the scope in which a module's `rollout` expressions, such as the batch size, are evaluated. */
   scope(report: DiagnosticCallback, module?: ModuleInstance): Scope;
 }
 
 /**
- * Splits a plan into one stage per host batch, followed by a final stage with the remaining changes.
- *
- * @returns the stages in execution order, or no stages if no circuit has more than one batch
+ * Splits a plan into one stage per batch of hosts, followed by a final stage with the remaining changes.
+ * @returns the stages in execution order, or an empty list if the plan does not need batches
  */
 export function splitIntoStages(
   plan: Plan,
@@ -105,7 +109,10 @@ export function splitIntoStages(
 export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;
 
-/** Returns a function that lists the circuits that a given circuit's resources depend on. */
+/**
+ * Derives the dependencies between `circuit` blocks from the dependencies between their resources, and returns a lookup
+ * function.
+ */
 function findCircuitDependencies({ configured }: RolloutConfiguration): RolloutStage["after"] {
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
@@ -120,7 +127,7 @@ function findCircuitDependencies({ configured }: RolloutConfiguration): RolloutS
   return (circuit) => (circuit === undefined ? undefined : before.get(circuit)) ?? new Set();
 }
 
-/** Sorts circuits so that each one follows its dependencies, and otherwise preserves the configuration order. */
+/** Sorts `circuit` blocks so that dependencies come first. Independent blocks stay in configuration order. */
 function sortCircuits<T extends { readonly circuit: string }>(
   all: readonly T[],
   before: RolloutStage["after"],
@@ -135,15 +142,18 @@ function sortCircuits<T extends { readonly circuit: string }>(
   return [...done];
 }
 
-/** The failures in the stages that have run so far. */
+/** Tracks the failures in earlier host batches, which determine whether later batches are skipped. */
 export interface RolloutProgress {
-  /** The hosts on which a change failed, keyed by circuit. */
+  /** The hosts on which a change failed, keyed by the name of the `circuit` block. */
   readonly failedHosts: ReadonlyMap<string | undefined, ReadonlySet<string | undefined>>;
-  /** The reason why each stopped circuit was stopped, keyed by circuit. */
+  /** Maps the name of each `circuit` block that was stopped early to a message that explains why. */
   readonly stopped: ReadonlyMap<string | undefined, string>;
 }
 
-/** Returns the reason why a change in a stage must be skipped, or undefined if it can be applied. */
+/**
+ * Returns a message if a change must be skipped because of failures in earlier host batches. Otherwise returns
+ * undefined.
+ */
 export function findSkipReason(
   { circuit, batch, maxFailures, after }: RolloutStage,
   change: PlannedChange,
@@ -158,7 +168,7 @@ export function findSkipReason(
   return before === undefined ? undefined : `the preceding circuit ${before} did not complete on every host`;
 }
 
-/** Waits for the stage's configured pause. Returns early if the signal is aborted. */
+/** Waits for the configured pause between two host batches. Returns early if the signal is aborted. */
 export async function pauseBefore({ pause }: RolloutStage, signal: AbortSignal | undefined): Promise<void> {
   if (pause > 0)
     await delay(pause, undefined, { ...(signal === undefined ? {} : { signal }) }).catch(() => undefined);
@@ -196,8 +206,8 @@ export function checkAgainstApprovedPlan(
 }
 
 /**
- * Returns an error if the plan for one rollout batch would also create or change the circuit's resources on hosts
- * outside that batch.
+ * Returns an error if the plan for one batch of hosts would also create or update resources that belong to another
+ * batch.
  */
 export function checkBatchHosts(batch: Plan, { circuit, changes }: RolloutStage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** @module Applies a plan in stages, running the engine's `plan` and `apply` once for each stage. */
+/**
+ * @module Applies a plan one batch of hosts at a time, running OpenTofu's or Terraform's `plan` and `apply` for each
+ * batch.
+ */
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
@@ -23,10 +26,8 @@ export interface StagedApplyOptions {
   readonly events: EventSink;
   readonly signal: AbortSignal | undefined;
   /**
-   * Plans one stage.
-   *
-   * @param targets the addresses of the stage's instances or whole resources, or undefined to plan all remaining
-   *   changes without a refresh
+   * Runs `plan` for one batch of hosts.
+   * @param targets the addresses to pass to `-target`, or undefined to plan all remaining changes without a refresh
    */
   planStage(
     targets: readonly string[] | undefined,
@@ -37,8 +38,8 @@ export interface StagedApplyOptions {
 }
 
 /**
- * Plans and applies the stages in order and returns their combined outcome. Changes that earlier failures block are
- * skipped.
+ * Plans and applies each batch of hosts in order, and returns the combined outcome. Changes that are blocked by an
+ * earlier failure are skipped.
  */
 export async function applyInStages(options: StagedApplyOptions): Promise<ApplyOutcome> {
   const { plan, stages, signal } = options;
@@ -73,8 +74,8 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
       const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
       failedHosts.set(event.subject.circuit, hosts.add(event.subject.host));
     }
-    // Abort the rollout if the stage failed without any resource failing. The cause is then the state or the
-    // configuration, and it would affect later stages too.
+    // If this batch failed but none of its resources did, the problem is in the state or the configuration. Stop here,
+    // because later batches would fail as well.
     if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
   return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
@@ -131,7 +132,7 @@ const toAddressPair = (change: PlannedChange) => ({
   address: change.address,
 });
 
-/** Combines the results of all stages into one outcome. */
+/** Combines the results of all host batches into a single apply summary. */
 function combineOutcomes(
   plan: Plan,
   received: readonly Event[],

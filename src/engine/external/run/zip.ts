@@ -2,7 +2,7 @@
 import type AdmZip from "adm-zip";
 
 function openArchive(file: Buffer): AdmZip | undefined {
-  // The library is loaded lazily so that commands without a plan file do not pay for it.
+  // Load the library lazily, so that it does not slow down commands that do not use a plan file.
   const Archive: typeof import("adm-zip") = require("adm-zip");
   try {
     const archive = new Archive(file);

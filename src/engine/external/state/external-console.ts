@@ -1,4 +1,4 @@
-/** @module Runs an external engine's `console` command on the standard streams of this process. */
+/** @module Runs `tofu console` or `terraform console` interactively, connected to this process's stdin and stdout. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";

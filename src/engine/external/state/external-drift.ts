@@ -36,7 +36,10 @@ import {
   type RefreshLoginResolverFactory,
 } from "./stored-logins.ts";
 
-/** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
+/**
+ * The options for drift detection. Filters such as `-limit` restrict it to the matching instances and their
+ * dependencies.
+ */
 export interface ExternalDriftOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
@@ -105,9 +108,8 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
 }
 
 /**
- * Extends a provider log so that it also records the result of each read.
- *
- * @param reads receives the refreshed objects, keyed by the type and value of the stored object
+ * Wraps the recorder of provider calls so that it also captures the result of each resource read.
+ * @param reads receives the refreshed objects, keyed by resource type and prior state
  */
 function withReadRecording(log: ProviderSideChannel, reads: Map<string, Value>): ProviderSideChannel {
   return {
@@ -133,8 +135,8 @@ type StoredInstancesResult =
   | { readonly stored?: undefined; readonly problem: Diagnostic };
 
 /**
- * Reads the stored instances. An unreadable state is returned as a problem, so that it is not mistaken for an absence
- * of drift.
+ * Reads the resource instances from the state. An unreadable state is reported as an error, because an empty result
+ * would look like "no drift".
  */
 async function readStoredInstances(
   program: EngineProgram,

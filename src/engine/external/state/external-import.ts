@@ -69,8 +69,8 @@ const isConn3xTarget = ({ resource }: ImportTarget): boolean =>
   isConn3xType(splitResourceAddress(resource).type);
 
 /**
- * Creates a provider log that records whether an import was requested and which warnings it produced. The engine's
- * errors can be parsed from its output, but its warnings cannot.
+ * Records whether the provider received an import request, and which warnings it returned. Warnings are captured here
+ * because only errors can be parsed from the output of `tofu import`.
  */
 function createImportRecorder() {
   const log = createProviderLog();

@@ -1,6 +1,6 @@
 /**
- * @module Reads the state through an external engine, which handles backends, workspaces and encryption. It also merges
- * journals that the embedded engine left behind.
+ * @module Reads the state through OpenTofu or Terraform, which handle backends, workspaces and encryption. It also
+ * recovers unsaved state changes from the journal file of an interrupted embedded-engine run.
  */
 import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
@@ -79,7 +79,10 @@ export interface JournalLocation {
   readonly statePath: string | undefined;
 }
 
-/** Returns the embedded engine's state backend if a journal exists for it, and otherwise undefined. */
+/**
+ * Returns the state backend if it has a journal file, which holds changes that are not in the state yet. Otherwise
+ * returns undefined.
+ */
 export async function findBackendWithJournal({
   configuration,
   statePath,
@@ -95,9 +98,8 @@ const statePullError = (path: string, stderr: string): Diagnostic =>
   errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${stderr}`);
 
 /**
- * Merges the journal of a killed run of the embedded engine into the state, because external engines cannot read
- * journals.
- *
+ * Merges unsaved changes into the state after the embedded engine was killed. These changes are in a journal file,
+ * which OpenTofu and Terraform cannot read.
  * @param timeout the time to wait for the state lock, in milliseconds
  * @returns any warnings, and the errors that prevented the merge
  */

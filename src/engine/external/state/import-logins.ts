@@ -1,6 +1,6 @@
 /**
- * @module Supplies the logins for imports under an external engine. The engine passes only an ID to the provider, so
- * the host's configured login is added here, as in the embedded engine.
+ * @module Supplies SSH settings for imports that run through OpenTofu or Terraform. They pass only the import ID to the
+ * provider, so the host's settings are looked up in the configuration.
  */
 import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
@@ -8,7 +8,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
 import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
-/** The objects to import and the configured logins of their hosts. */
+/** The objects to import and the SSH settings of their hosts. */
 export interface ImportLoginInput {
   readonly targets: readonly ImportTarget[];
   readonly logins: LoginLookup;
@@ -23,9 +23,8 @@ export const createImportSource = (
 });
 
 /**
- * Wraps a provider so that imports use the configured login of their host.
- *
- * @param source called lazily on the first import, because most runs import nothing
+ * Wraps a provider so that each import connects with the SSH settings configured for its host.
+ * @param source returns the import targets. It is called on the first import, because most runs do not import anything.
  */
 export function withImportLogins(provider: Provider, source: () => ImportLoginInput): Provider {
   let known: ImportLoginInput | undefined;

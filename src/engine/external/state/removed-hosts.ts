@@ -10,8 +10,8 @@ import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 
 /**
- * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
- * the attached provider is instructed to remove their objects from the state only.
+ * Adds a warning for each host that was removed from the configuration and is unreachable. If `on_host_gone` is set to
+ * forget such hosts, their resources are removed from the state without being destroyed.
  */
 export function handleGoneHosts(
   plan: Plan,

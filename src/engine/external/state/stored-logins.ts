@@ -1,7 +1,7 @@
 /**
- * @module Resolves the logins for reading or deleting stored objects under an external engine. The engine passes only
- * the stored login to the provider, and that login may be out of date, for example after a reinstalled host has changed
- * its key. The configured login is used instead, as in the embedded engine.
+ * @module Chooses the SSH settings for refreshing or deleting resources under OpenTofu or Terraform. They pass the
+ * provider only the settings in the state, which may be outdated, for example after a host key has changed. The
+ * settings from the current configuration are used instead.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -34,17 +34,16 @@ export interface StateInstanceAddress {
 
 /** The SSH settings from the configuration, which override the possibly outdated settings in the state. */
 export interface ConfiguredLoginOverride {
-  /** The configured `ssh` block, without marks. */
+  /** The configured `ssh` block, with its sensitive and ephemeral marks removed. */
   readonly login: Value;
   /** The warning to report if the host's address has changed since the object was created. */
   readonly moved?: Diagnostic;
 }
 
 /**
- * Resolves the configured login for a stored object.
- *
- * @param object the stored object, without marks
- * @returns the login, or undefined if the stored login should be used
+ * Looks up the currently configured SSH settings for a resource instance in the state.
+ * @param object the instance's attributes in the state, with sensitivity marks removed
+ * @returns the settings, or undefined if the settings in the state should be used
  */
 export type StoredLoginResolver = (
   address: StateInstanceAddress,
@@ -52,10 +51,9 @@ export type StoredLoginResolver = (
 ) => ConfiguredLoginOverride | undefined;
 
 /**
- * Creates a function that resolves the configured logins for stored objects.
- *
- * @param isDestroy whether the plan is in destroy mode. If so, objects on a host whose address has changed keep their stored
- *   login.
+ * Creates a function that looks up the currently configured SSH settings for a resource instance in the state.
+ * @param isDestroy whether this is a destroy plan. If it is and a host's address has changed, the old settings are used
+ *   so that resources are deleted from the original machine.
  */
 export function createStoredLoginResolver(
   loaded: LoadedConfiguration,
@@ -94,7 +92,7 @@ export function createMoveResolver(
       splitResourceAddress(resource).module,
     );
   const blocks = collectMovedBlocks(loaded.configuration);
-  // Errors in the blocks are discarded here because the engine reports them.
+  // Ignore errors in `moved` blocks here, because OpenTofu or Terraform reports them.
   const { moves } = applyCountMoves(applyMovedBlocks(state, blocks, new DiagnosticCollector()), loaded);
   const currentAddresses = new Map(
     [...moves.values()].map(({ from, to }) => [

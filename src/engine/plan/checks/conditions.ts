@@ -88,7 +88,7 @@ function evaluateErrorMessage(message: CustomCondition["message"], scope: Scope)
     : "The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.";
 }
 
-/** Combines the unmet conditions of one object into the check result that is stored in the state. */
+/** Combines the failed and unknown conditions of a resource, output or `check` block into one result for the state. */
 export function toCheckResult(
   kind: CheckResult["kind"],
   address: string,

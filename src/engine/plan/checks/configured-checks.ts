@@ -1,6 +1,6 @@
 /**
- * @module Lists the checks and conditions in all modules, so that a partial plan can report the ones that it did not
- * evaluate.
+ * @module Lists the checks and conditions in all modules, so that a targeted plan can report the skipped checks as
+ * unknown.
  */
 import { inModule } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -33,8 +33,8 @@ export function listCheckables({ modules, resources }: LoadedConfiguration): rea
 }
 
 /**
- * Returns the check results of a destroy plan. As in OpenTofu, no condition is evaluated, and the preconditions of root
- * module outputs are recorded as unknown.
+ * Returns the check results for a destroy plan. As in OpenTofu, conditions are not evaluated, and the preconditions of
+ * root module outputs are recorded as unknown.
  */
 export const destroyCheckResults = ({ modules }: LoadedConfiguration): readonly CheckResult[] =>
   modules

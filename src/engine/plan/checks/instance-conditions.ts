@@ -32,9 +32,8 @@ export const failedPreconditions = (
 ): readonly Diagnostic[] => conditionErrors(unmetPreconditions(loaded, self, scopes));
 
 /**
- * Returns an error for each postcondition that fails for the current or planned object of an instance.
- *
- * @param object the marked object, which may contain unknown values
+ * Evaluates an instance's postconditions and returns an error for each failure.
+ * @param object the value of `self`, which may contain sensitive or unknown values
  */
 export const failedPostconditions = (
   loaded: LoadedResource,

@@ -1,6 +1,6 @@
 /**
- * @module Evaluates checks and conditions against the refreshed objects in a refresh-only run. Failures are reported as
- * warnings, because the run has no changes to prevent.
+ * @module Evaluates checks and conditions in a refresh-only run. Failures are only warnings, because such a run does
+ * not change any hosts.
  */
 import { isNull } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
@@ -56,8 +56,8 @@ export function evaluateRefreshChecks(
 type ObservedInstance = ReturnType<typeof registerObservedInstances>[number];
 
 /**
- * Makes the refreshed objects of a resource available to expressions, and returns its selected instances. Returns an
- * empty list if the resource cannot be expanded.
+ * Makes a resource's refreshed values available to expressions, and returns the instances that this run targets.
+ * Returns an empty list if `count` or `for_each` cannot be evaluated.
  */
 function registerObservedInstances(
   loaded: LoadedResource,

@@ -1,6 +1,6 @@
 /**
- * @module Detects host names in a circuit that refer to the same machine. Every step and handler would run on that
- * machine once per name.
+ * @module Detects a machine that appears in a `hosts` list under several names, which would make every step and handler
+ * run on it more than once.
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../../host/login/index.ts";
@@ -9,8 +9,8 @@ import { at } from "../../../values/path.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /**
- * Returns a warning for each address that a circuit lists under several host names. Steps that use `run_on` are
- * ignored.
+ * Returns a warning for each SSH address that appears in one `hosts` list under several names. Steps that are delegated
+ * with `run_on` are ignored.
  */
 export function findDuplicateHosts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
   const endpoints = new Map<

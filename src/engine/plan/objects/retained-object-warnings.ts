@@ -1,6 +1,6 @@
 /**
- * @module Warns about objects that stay on their host because another instance still manages them. All objects
- * affected by the same rename share one warning.
+ * @module Warns when a file or other object is not deleted because another resource still manages it. If a rename
+ * affects many objects, they are reported in a single warning.
  */
 
 import { splitResourceName } from "../../../compiler/index.ts";
@@ -22,8 +22,8 @@ export interface RetainedObject {
   readonly retainedBy: string;
   readonly keeps?: KeepOnHostReason;
   /**
-   * The planned action of the instance that stops managing the object. It is `update` if that instance's `when` becomes
-   * false.
+   * The planned action for the resource that stops managing the object. This is `update` if the step is being disabled
+   * by its `when` condition.
    */
   readonly action?: InstancePlanAction;
 }
@@ -64,7 +64,10 @@ function sameObjectWarnings(retained: readonly RetainedObject[]): readonly Diagn
   );
 }
 
-/** The old and new name of a host, step or module in a circuit. The circuit name includes its module path. */
+/**
+ * The old and new name of a renamed host, step or module. `circuit` is the name of the enclosing block, including its
+ * module path.
+ */
 interface AddressRename {
   readonly noun: "host" | "step" | "module";
   readonly circuit: string;
@@ -104,8 +107,8 @@ const formatReference = (noun: string, name: string): string =>
   isIdentifier(name) ? `${noun}.${name}` : `${noun}[${JSON.stringify(name)}]`;
 
 /**
- * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
- * Addresses are compared because the state has no other record of the old instance's identity.
+ * Checks whether the old and new resource addresses differ only in one host, step or module name, which suggests a
+ * rename. The state does not record renames, so they must be inferred from addresses.
  */
 function detectRename({ address, retainedBy }: RetainedObject): AddressRename | undefined {
   const [old, now] = [parseAddress(address), parseAddress(retainedBy)];
@@ -120,9 +123,9 @@ function detectRename({ address, retainedBy }: RetainedObject): AddressRename | 
   return { noun, circuit: modules.join("") + circuit, from, to };
 }
 
-/** A part of an address that a `moved` block in a circuit can rename. */
+/** A host, step or module name within a resource address, which a `moved` block can rename. */
 interface RenamableAddressPart extends Pick<AddressRename, "noun" | "circuit"> {
-  /** The name of the host, step or module, or undefined if it is not part of a circuit. */
+  /** The name of the host, step or module, or undefined if it is declared outside a `circuit` block. */
   readonly name: string | undefined;
   /** The rest of this address segment. It must be identical in both addresses for the change to count as a rename. */
   readonly rest: string;

@@ -6,11 +6,10 @@ import { findRetentions, type ManagedObject, type ObjectRetentionReason } from "
 import { objectName, type PlannedInstance } from "../planned-instance.ts";
 
 /**
- * Finds the objects that must stay on their hosts although the plan removes their instances.
- *
- * @param ending the instances that are deleted or replaced, or whose `when` becomes false
+ * Finds the objects, such as files, that must not be deleted because another resource instance still manages them.
+ * @param ending the instances that are deleted, replaced or disabled by `when`
  * @param staying the instances that exist after the apply
- * @param unselected the configured objects of instances that a partial run does not plan
+ * @param unselected the objects of instances that options such as `-target` exclude
  * @returns the instance that still manages each object and the reason to keep the object, indexed by {@link objectName}
  */
 export function findSharedObjects(

@@ -10,8 +10,8 @@ import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlanningState } from "../planning-state.ts";
 
 /**
- * Informs the provider of the instances that a targeted run excludes, so that the targeted steps do not delete keys
- * which those instances manage.
+ * Registers the instances that a targeted run excludes with the provider, so that the targeted steps do not delete keys
+ * that the excluded steps still manage.
  */
 export function recordUnselected({ selection, refreshed, provider }: PlanningState): void {
   if (!selection.isPartial) return;
@@ -24,11 +24,10 @@ export function recordUnselected({ selection, refreshed, provider }: PlanningSta
 }
 
 /**
- * Returns the objects managed by instances that a targeted run excludes, to protect them from deletion. Only resource
- * types whose data the plan would delete are considered. The values come from the configuration, or from the state in a
- * destroy run.
- *
- * @param ending the instances whose stored objects the plan removes
+ * Returns the objects managed by instances that a targeted run excludes, so that they can be protected from deletion.
+ * It only considers resource types for which the plan would delete data. The values come from the configuration, or
+ * from the state in a destroy run.
+ * @param ending the instances whose objects the plan removes
  */
 export function findUnselectedObjects(
   { mode, selection, refreshed, unapplied, planned, scopes }: PlanningState,

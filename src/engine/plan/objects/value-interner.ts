@@ -1,6 +1,6 @@
 /**
- * @module Interns equal values to save memory. Every instance contains the login of its host, and a run can have
- * thousands of instances.
+ * @module Deduplicates equal values to save memory. Every resource instance contains a copy of its host's SSH settings,
+ * and a run can have thousands of instances.
  */
 
 import { isEntries } from "../../../values/nested-values.ts";
@@ -8,9 +8,8 @@ import type { Value } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 
 /**
- * Returns the value that was last seen under a key if it equals `value`, and `value` itself otherwise. The values must
- * be unmarked.
- *
+ * Deduplicates a value. If it equals the previous value with the same key, the previous object is returned so that both
+ * callers share it. Values must not have sensitivity marks.
  * @param key groups values that are likely to be equal
  */
 export type ValueInterner = (key: string, value: Value) => Value;
@@ -25,10 +24,12 @@ export function createValueInterner(): ValueInterner {
   };
 }
 
-/** Returns the key under which the logins of a host are interned. */
+/** Returns the cache key for deduplicating a host's SSH settings. */
 export const loginKey = (host: string | undefined): string => `ssh ${host ?? ""}`;
 
-/** Returns the object with its `ssh` block replaced by the interned copy. */
+/**
+ * Replaces an object's `ssh` block with an identical copy that is shared by the host's other resources, to save memory.
+ */
 export function internLogin(object: Value, host: string | undefined, share: ValueInterner): Value {
   const own = isEntries(object.data) ? object.data.get("ssh") : undefined;
   if (own === undefined || !isEntries(object.data)) return object;
