@@ -1,4 +1,4 @@
-/** @module Evaluates a configuration for analyzers, without reading the state or contacting hosts. */
+/** @module Evaluates a configuration for static analysis, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -103,12 +103,12 @@ export function createRootEvaluator(
   };
 }
 
-/** Returns the strings in the values of the root module's sensitive and ephemeral variables. */
+/** Returns all strings in the root module's sensitive and ephemeral variables, so that they can be masked in output. */
 export function listSecretVariableStrings(
   configuration: Configuration,
   inputs: readonly VariableInput[],
 ): readonly string[] {
-  // The operation that uses the variables reports invalid values.
+  // These diagnostics are discarded, because invalid values are reported when the command itself loads the variables.
   const problems = new DiagnosticCollector();
   const declared = configuration.variables;
   const functions = createFunctions(configuration.directory, { planTime: new Date() });

@@ -1,4 +1,7 @@
-/** @module Derives the names of a step or handler from a compiled resource address, without the configuration. */
+/**
+ * @module Maps a generated resource address back to the step or handler that it was compiled from, without reading the
+ * configuration.
+ */
 
 import { splitResourceName } from "../compiler/index.ts";
 import {
@@ -15,13 +18,16 @@ import {
 } from "../values/address.ts";
 import type { StepIdentity } from "../values/step-name.ts";
 
-/** The name of a step or handler, and the name of its circuit. */
+/** The name of a step or handler (`member`), and the name of the `circuit` block that contains it. */
 export interface StepOrHandlerName {
   readonly circuit: string;
   readonly member: string;
 }
 
-/** Parses the circuit, step name and host from an instance address such as `conn3x_file.web__config["web1"]`. */
+/**
+ * Splits an instance address such as `conn3x_file.web__config["web1"]` into the `circuit` block's name (`web`), the
+ * step name (`config`) and the host (`web1`).
+ */
 export function subjectFromAddress(address: string): StepIdentity {
   const parsed = parseAddress(address);
   const origin = parsed && originFromAddress(formatAddress({ ...parsed, key: undefined }));
@@ -31,10 +37,10 @@ export function subjectFromAddress(address: string): StepIdentity {
 }
 
 /**
- * Parses the circuit and the step or handler name from a resource address such as `conn3x_file.web__config`. A resource
- * type that ends in `_action` is a handler.
+ * Splits a resource address such as `conn3x_file.web__config` into the `circuit` block's name (`web`) and the step or
+ * handler name (`config`). Resource types that end in `_action` are handlers.
  *
- * @returns undefined for a resource that was not compiled from a circuit
+ * @returns undefined if the resource was not generated from a `circuit` block
  */
 export function originFromAddress(
   address: string,
@@ -47,8 +53,9 @@ export function originFromAddress(
 }
 
 /**
- * Prefixes the name of a step or handler with the module calls in a module address, as in `site["blog"]/root`. Only the
- * compiler generates module names of the form `CIRCUIT__NAME`, so such a name identifies a call in a circuit.
+ * Prefixes the name of a step or handler with the modules that contain it. For example, the step `root` in
+ * `module.web__site["blog"]` becomes `site["blog"]/root`. Module names of the form `CIRCUIT__NAME` are only generated
+ * for modules that are called from a `circuit` block.
  */
 export function qualifyByModuleAddress(
   { circuit, member }: StepOrHandlerName,

@@ -62,8 +62,8 @@ export interface ValidateOptions {
 }
 
 /**
- * Evaluates the whole configuration with unknown resource attributes, and has the provider validate every instance.
- * This finds the problems that a plan would find before contacting a host.
+ * Evaluates the whole configuration, treating resource attributes as unknown, and asks the provider to validate every
+ * instance. This finds the same problems that a plan reports before it contacts any host.
  *
  * @returns the diagnostics that are not already covered by `configuration.diagnostics`
  */
@@ -120,21 +120,22 @@ type InstanceVisitor = (
   object: EvaluatedInstanceConfig,
 ) => void;
 
-/** A predicate that checks whether an instance is selected, given its resource address and key. */
+/** Returns whether to include a resource instance in the operation, given its resource address and key. */
 export type InstanceFilter = (resource: string, key: InstanceKey, expansion?: InstanceExpansion) => boolean;
 
 /**
- * The number of instances to validate before contacting hosts: the overall budget, and the minimum per resource. A
- * sample is enough because an invalid setting almost always affects every instance. The remaining instances are
- * validated when they are planned.
+ * Limits how many instances are validated before hosts are contacted. `inAll` is divided evenly among the resources,
+ * and `ofEach` is the minimum per resource. A sample is enough because an invalid setting almost always affects every
+ * instance. The rest are validated when they are planned.
  */
 const sampleSize = { inAll: 100, ofEach: 2 };
 
 /**
- * Validates a sample of the selected instances before any host is contacted (rule U4).
+ * Validates a few instances of each resource, so that configuration errors are reported before any host is contacted
+ * (rule U4).
  *
  * @param found receives the diagnostics if at least one of them is an error
- * @returns the objects that planning does not need to evaluate and validate again, keyed by instance address
+ * @returns the validated configurations by instance address, which the plan can reuse
  */
 export function validateSample(
   loaded: LoadedConfiguration,
@@ -217,8 +218,8 @@ export type HostValidationOptions = Omit<ValidateOptions, "provider"> & {
 };
 
 /**
- * Validates the host settings of all circuits. The configuration must have compiled without errors, and may target any
- * engine.
+ * Validates the host settings of every `circuit` block. The configuration must have compiled without errors. It may use
+ * features that only OpenTofu supports.
  */
 export function validateHosts(options: HostValidationOptions): readonly Diagnostic[] {
   const ignoredProblems = new DiagnosticCollector();
@@ -266,7 +267,10 @@ function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackName
   return (root, steps, { configuration }) => unknown.get(configuration)?.(root, steps);
 }
 
-/** Wraps a name resolver so that the locals which hold circuit hosts resolve to the given values. */
+/**
+ * Wraps a name resolver so that the generated locals that hold each `circuit` block's hosts resolve to the values in
+ * `hosts`.
+ */
 const withHosts =
   (hosts: InvalidHostOverrides, otherwise: FallbackNameResolver): FallbackNameResolver =>
   (root, steps, module) => {
@@ -298,7 +302,10 @@ function tryExpandResource(
 interface InstanceToValidate {
   readonly key: InstanceKey;
   readonly self: InstanceBindings;
-  /** The resource's expansion, or undefined for a placeholder instance. */
+  /**
+   * The evaluated `count` or `for_each` of the resource. Undefined for the placeholder that is validated when no
+   * instances are known.
+   */
   readonly expansion?: InstanceExpansion;
 }
 
@@ -312,7 +319,10 @@ function listInstancesToValidate(expansion: InstanceExpansion | "unknown"): read
   return [{ key: undefined, self: unknownBindings }];
 }
 
-/** Validates one instance, and returns the object that it manages if the object's identity is known. */
+/**
+ * Validates one resource instance. Returns its planned values if its ID is already known, so that the caller can detect
+ * two resources that manage the same object.
+ */
 function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: InstanceToValidate,
@@ -324,7 +334,7 @@ function validateInstance(
   const report = createInstanceReporter(problems, subject, resource.body, resource.range);
   // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.
   const reportAndContinue = (found: readonly Diagnostic[]): boolean => report(found) || true;
-  // An unknown `run_on` host would cause misleading follow-up errors about the login.
+  // Stop if `run_on` names a host that does not exist, because that would cause misleading errors about SSH settings.
   if (!report(checkRunOnHost(loaded, scopes.scope(self, undefined, loaded.module)))) return [];
   report(evaluateRetryPolicy({ loaded }, self, scopes, "passed").problems ?? []);
   const accesses: ResourceAccess[] = [];
@@ -337,14 +347,15 @@ function validateInstance(
   if (configured === undefined) return [];
   visit?.(loaded, subject, key, configured);
   const { marks } = configured;
-  // Intern the `ssh` block, so that identical blocks are validated only once.
+  // Reuse one object for identical `ssh` blocks, so that they are validated only once.
   const config = internLogin(configured.config, subject.host, share);
   const isData = resource.mode === "data";
   const invalid = isData
     ? provider.validateDataConfig(type.name, config)
     : provider.validateResourceConfig(type.name, config);
   report(withoutSecrets(invalid, config, marks));
-  // A placeholder may correspond to no real instance, and a data source manages no object.
+  // Skip conflict detection for placeholder instances, which may never exist, and for data sources, which do not manage
+  // anything.
   if (self === unknownBindings || isData) return [];
   const isFinal =
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);

@@ -1,5 +1,5 @@
 /**
- * @module Indents and escapes JSON like OpenTofu, so that both engines print a state identically.
+ * @module Indents and escapes JSON like OpenTofu, so that Conn3x and OpenTofu print a state identically.
  *
  * Source: Go's `encoding/json` (`MarshalIndent` with two spaces and HTML escaping), which OpenTofu uses to write
  * states.
@@ -8,8 +8,8 @@
 const htmlUnsafeCharacters = /[<>&\u2028\u2029]/g;
 
 /**
- * Applies Go's HTML escaping to JSON text. A global replacement is safe because these characters occur only inside
- * strings.
+ * Escapes `<`, `>`, `&`, U+2028 and U+2029 in JSON text, as Go does. A global replacement is safe because these
+ * characters can only occur inside JSON strings.
  */
 export function escapeLikeGo(json: string): string {
   return json.replace(

@@ -3,7 +3,7 @@ import type { InstanceKey } from "../../values/address.ts";
 import { type JsonKind, JsonScanner } from "../../values/json/json-scanner.ts";
 import { toSingleLine } from "./write-state.ts";
 
-/** Thrown for a file that is not a usable state. */
+/** Thrown if a state file cannot be used, for example because it is corrupt or encrypted. */
 export class StateError extends Error {
   override readonly name = "StateError";
   constructor(
@@ -64,7 +64,7 @@ export const createInternCache = (): ParsedJsonCache => ({
 /** Copies a string. A V8 substring is a view of its parent string, which would keep the whole state file in memory. */
 export const detachString = (text: string): string => Buffer.from(text).toString();
 
-/** Returns a single-line copy of JSON text that no longer references the content of the state file. */
+/** Copies JSON text onto a single line. Unlike a substring, the copy does not keep the whole state file in memory. */
 export const compactText = (json: string): string =>
   json.includes("\n") ? toSingleLine(json) : detachString(json);
 

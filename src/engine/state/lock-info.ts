@@ -13,7 +13,10 @@ export interface LockInfo {
   readonly Info: string;
   /** The lock holder, as `user@machine`. */
   readonly Who: string;
-  /** The version of the lock holder. Conn3x adds its name to the number, because OpenTofu may display this field. */
+  /**
+   * The version of the program that holds the lock. Conn3x writes `Conn3x VERSION`, so that it is not mistaken for an
+   * OpenTofu version.
+   */
   readonly Version: string;
   /** The time at which the lock was created, in RFC 3339 format. */
   readonly Created: string;

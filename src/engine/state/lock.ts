@@ -29,7 +29,7 @@ import {
 } from "./lock-info.ts";
 import { removeStaleTempFiles } from "./stale-temp-files.ts";
 
-/** The delay between attempts to acquire a held lock, in milliseconds. */
+/** The delay between attempts to lock the state while another process holds the lock, in milliseconds. */
 const retryInterval = 250;
 
 export interface StateFileLock {
@@ -95,7 +95,7 @@ async function tryAcquire(path: string, text: string): Promise<ExistingLockFile 
   for (;;) {
     if (await createAtomically(path, text)) return undefined;
     const held = await readLock(path);
-    // The holder released the lock in the meantime, so try again.
+    // The other process released the lock in the meantime, so try again.
     if (held === undefined) continue;
     return held.info !== undefined && (await isStale(held.info)) ? takeOver(held, text) : held;
   }
@@ -185,8 +185,8 @@ async function writeNew(path: string, text: string): Promise<void> {
 }
 
 /**
- * Reads a lock file, or returns undefined if it does not exist. An unreadable file counts as a lock with an unknown
- * holder.
+ * Reads a lock file, or returns undefined if it does not exist. If the file is unreadable, the state is treated as
+ * locked by an unknown process.
  */
 async function readLock(path: string): Promise<ExistingLockFile | undefined> {
   try {

@@ -68,8 +68,8 @@ async function open(backend: StateBackend): Promise<OpenStateStoreResult> {
 }
 
 /**
- * Filters the creates and updates that a killed run left unfinished. A create is dropped if its instance is now in the
- * state, and an update is dropped if its instance has been removed.
+ * Returns the creates and updates from a killed run that still need recovery. A create is dropped if its instance is
+ * now in the state, and an update is dropped if its instance has been removed.
  */
 function dropCompletedChanges(begun: UnfinishedChanges, state: MutableState): UnfinishedChanges {
   const open = new UnfinishedChanges();

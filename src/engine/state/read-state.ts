@@ -196,7 +196,7 @@ interface StateResourceInstances {
   readonly deposed: ReadonlyMap<string, StateInstance>;
 }
 
-/** Reads a resource entry. Its instances are parsed only if the Conn3x provider manages it. */
+/** Reads one entry of the state's `resources` array. Instances are only parsed for resources of the Conn3x provider. */
 function readResource(scanner: JsonScanner): {
   readonly head: StateResourceHeader;
   readonly instances: StateResourceInstances | undefined;

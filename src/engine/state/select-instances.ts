@@ -1,6 +1,4 @@
-/**
- * @module Selects instances of a state by address.
- */
+/** @module Finds the resource instances in a state that match the given addresses. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";

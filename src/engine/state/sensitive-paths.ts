@@ -18,7 +18,10 @@ import { jsonString } from "./json-layout.ts";
 
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
-/** Parses `sensitive_attributes`. Unrecognised paths are skipped, because a newer version may add other step types. */
+/**
+ * Parses the `sensitive_attributes` field of a state. Paths in an unrecognised format are skipped, because a newer
+ * version may have written them.
+ */
 export const readSensitivePaths = memoizeByString(100, readPaths);
 
 function readPaths(text: string): readonly MarkedPath[] {

@@ -9,7 +9,8 @@ import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 
 /**
- * Serialises a value as JSON, without its marks. Wherever `type` is dynamic, the actual type is stored with the value.
+ * Serialises a value as JSON, without marks such as `sensitive`. If `type` is dynamic (`any`), the actual type is
+ * stored next to the value.
  *
  * @throws RangeError if the value contains an unknown value or an infinite number
  */
@@ -41,7 +42,7 @@ export function serializeValue(value: Value, type: Type): string {
   return head + parts.join("");
 }
 
-/** Sorts object keys and pairs each with the JSON text that precedes its value. */
+/** Sorts the keys of an object and pairs each key with its JSON prefix, such as `,"name":`. */
 const labels = (names: readonly string[]) =>
   names
     .toSorted(compareText)
@@ -49,7 +50,7 @@ const labels = (names: readonly string[]) =>
 
 const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
 
-/** Serialises an `ssh` block with a cache, because all instances on a host share the same login. */
+/** Serialises an `ssh` block. The result is cached, because resources on the same host share their SSH settings. */
 const serializeLogin = memoize((login: Value): string => serializeValue(login, login.type));
 
 /** Serialises a type as JSON, such as `["list","string"]`. */

@@ -16,7 +16,8 @@ const abandonedAfterMs = 60_000;
 export async function removeStaleTempFiles(statePath: string): Promise<void> {
   const directory = dirname(statePath);
   const name = basename(statePath).replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
-  // Only the lock holder replaces the state, backup and journal, so these temporary files are always stale.
+  // The state, its backup and its journal are only written under the lock. This process now holds the lock, so any
+  // temporary copies of them are left over from an earlier run.
   const replacing = temporaryNamePattern(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
   // These temporary files may belong to a running process that is waiting for the lock.
   const locking = new RegExp(`^\\.${name}\\.lock\\.info(\\.takeover)?\\.[0-9a-f-]{36}$`);

@@ -1,6 +1,6 @@
 /**
- * @module The common interface of state storage in a file, on an HTTP server or in a database. The journal is always a
- * local file, so that each change can be saved immediately with any backend.
+ * @module Defines the interface of state backends, which store the state in a file, on an HTTP server or in a database.
+ * With every backend, each change is first saved to a local journal file.
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -8,13 +8,13 @@ import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
 import type { LockResult, StateLockParameters } from "./lock.ts";
 import type { StateFileText } from "./state-file-text.ts";
 
-/** The storage for one state. */
+/** A backend that stores one state, such as a local file or an HTTP server. */
 export interface StateBackend {
-  /** The file path or the address without credentials, for messages. */
+  /** The name of the backend in messages: its file path, or its URL without credentials. */
   readonly name: string;
-  /** The path of the local journal file. */
+  /** The path of the local journal file, which records each change until it is saved to the state. */
   readonly journal: string;
-  /** The delay before journalled changes are written to the state, in milliseconds. */
+  /** The minimum delay in milliseconds before changes in the local journal file are saved to the state. */
   readonly foldInterval: number;
   /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;
@@ -36,7 +36,7 @@ export interface StateBackend {
   encode(parts: Iterable<LazyTextChunk>): Utf8Chunks;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   readCurrentHash(): Promise<string>;
-  /** Backs up the stored state. Remote backends skip this step. Throws the same errors as {@link read}. */
+  /** Backs up the stored state. Does nothing for remote backends. Throws the same errors as {@link read}. */
   backUp(): Promise<void>;
   /** Replaces the stored state. Throws the same errors as {@link read}. */
   write(content: Utf8Chunks): Promise<void>;

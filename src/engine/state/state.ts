@@ -9,7 +9,10 @@ import { type InstanceKey, type ResourceName, resourceAddress } from "../../valu
 /** The OpenTofu version that is written to the `terraform_version` field of a new state. */
 export const stateToolVersion = "1.12.0";
 
-/** The address of the Conn3x provider in a state. It is the same for all engines, so that they can share a state. */
+/**
+ * The address of the Conn3x provider in a state file. OpenTofu and the embedded engine use the same address, so that
+ * they can share a state.
+ */
 export const storedProvider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
 
 /** A resource instance in the state. */
@@ -26,7 +29,8 @@ export interface StateInstance {
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
   /**
-   * The deposed key (8 hexadecimal digits). It is set on an old object that `create_before_destroy` has yet to delete.
+   * The deposed key (8 hexadecimal digits). Only set on an old object that is awaiting deletion after a
+   * `create_before_destroy` replacement.
    */
   readonly deposed?: string;
 }
@@ -34,7 +38,7 @@ export interface StateInstance {
 /** A resource in the state, with its instances. */
 export interface StateResource extends ResourceName {
   readonly instances: ReadonlyMap<InstanceKey, StateInstance>;
-  /** The deposed objects that have yet to be deleted, by deposed key. May be absent if the resource has none. */
+  /** The deposed objects that are awaiting deletion, indexed by deposed key. May be omitted if there are none. */
   readonly deposed?: ReadonlyMap<string, StateInstance>;
 }
 
@@ -46,7 +50,7 @@ export interface StateOutput {
   readonly sensitive: boolean;
 }
 
-/** A resource in the state that the embedded engine does not manage. It is preserved unchanged. */
+/** A state entry that Conn3x does not manage, such as another provider's resource. It is written back unchanged. */
 export interface UnmanagedStateResource {
   /** The module address, which is used to sort the resources in the file. */
   readonly module: string;
@@ -165,10 +169,7 @@ export class MutableState {
     this.#checkResults = text;
   }
 
-  /**
-   * Returns the state as a `StateFile`. The result shares data with this object, so serialise it before the next
-   * change.
-   */
+  /** Returns the state as a `StateFile`. The result is not a copy, so serialise it before modifying the state again. */
   toFile(identity: { readonly serial: number; readonly lineage: string }): StateFile {
     const parts = { outputs: this.#outputs, resources: this.#resources, checkResults: this.#checkResults };
     return { ...this.#base, ...identity, ...parts };

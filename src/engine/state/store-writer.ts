@@ -32,8 +32,8 @@ import type { UnfinishedChanges } from "./unfinished-changes.ts";
 import { serializeState } from "./write-state.ts";
 
 /**
- * The state size, in bytes, that adds one millisecond to the interval between state writes. Large states are written
- * less often, because a fixed interval would make the total write time quadratic.
+ * Each 500 bytes of state add one millisecond to the interval between state writes. With a fixed interval, the total
+ * write time would grow quadratically with the size of the state.
  */
 const bytesPerMillisecond = 500;
 
@@ -45,7 +45,7 @@ export class StateStoreWriter implements StateStore {
   readonly #backend: StateBackend;
   #lineage: string;
   #serial: number;
-  /** The hash of the state as this run last read or wrote it. */
+  /** The hash of the state when this run last read or wrote it. It is used to detect writes by other programs. */
   #hash: string;
   #journal: JournalFile | undefined;
   /** Whether the journal's header line has been written. */
@@ -157,7 +157,7 @@ export class StateStoreWriter implements StateStore {
   }
 
   /**
-   * Compacts the journal so that only unfinished creates and updates remain, or deletes it if none remain. All
+   * Rewrites the journal file with only the unfinished creates and updates, or deletes it if there are none. All
    * completed changes must already be saved to the state.
    */
   async #shorten(): Promise<void> {
@@ -189,8 +189,8 @@ export class StateStoreWriter implements StateStore {
   }
 
   /**
-   * Appends a line to the journal and returns whether it succeeded. It tries even after an earlier failure, because
-   * each line is self-contained and may be the only record of a change.
+   * Appends a line to the journal and returns true on success. The write is attempted even if an earlier one failed,
+   * because the line may be the only record of a change.
    */
   #append(line: () => string): boolean {
     try {

@@ -6,7 +6,7 @@ import type { InstanceKey } from "../../values/address.ts";
 import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
 
-/** A state and its journal, opened by the run that holds the lock. */
+/** Provides read and write access to a state and its crash recovery journal while the state lock is held. */
 export interface StateStore {
   /** The current state. Modify it only through the methods of the store. */
   readonly state: MutableState;
@@ -16,14 +16,16 @@ export interface StateStore {
   readonly identity: StateIdentity;
   /** The first error that occurred while saving. Once it is set, the run must not start any further changes. */
   readonly problem: Diagnostic | undefined;
-  /** The unfinished creates and updates of this run and of earlier runs that were killed. */
+  /**
+   * The create and update operations that have started but not finished, either in this run or in a killed earlier run.
+   */
   readonly begun: UnfinishedChanges;
   /**
-   * Records the start of a create. Call it before changing the host, so that the next run can recover if this run is
-   * killed.
+   * Records that a resource is about to be created. Call it before changing the host, so that the next run can recover
+   * if this run is killed.
    */
   begin(type: string, name: string, instance: StateInstance, module?: string): void;
-  /** Records the start of an update. Call it before changing the host. */
+  /** Records that a resource is about to be updated. Call it before changing the host. */
   beginUpdate(resource: string, key: InstanceKey): void;
   /** Records that a create or update ended without changing the host. */
   settle(resource: string, key: InstanceKey): void;
@@ -36,7 +38,10 @@ export interface StateStore {
   /** Removes an instance's current object, or one of its deposed objects if `deposed` is set. */
   remove(resource: string, key: InstanceKey, deposed?: string): void;
   setOutputs(outputs: ReadonlyMap<string, StateOutput>): void;
-  /** Stores the check results. They are not journalled, because the next run recomputes them. */
+  /**
+   * Stores the state's `check_results` field. It is not written to the crash recovery journal, because the next run
+   * recomputes it.
+   */
   setCheckResults(text: string): void;
   /** Resolves when all recorded changes have been flushed to disk. */
   durable(): Promise<void>;

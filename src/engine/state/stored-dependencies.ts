@@ -1,4 +1,7 @@
-/** @module Resolves the dependencies in a state, whose addresses omit module instance keys. */
+/**
+ * @module Resolves the `dependencies` lists in a state to full resource addresses. The stored addresses omit module
+ * instance keys.
+ */
 import { parseAddress, withoutModuleKeys } from "../../values/address.ts";
 
 /**
@@ -26,8 +29,8 @@ export function createDependencyResolver(
 }
 
 /**
- * Checks whether two resource addresses have the same key for every module that they share. For example, resources in
- * `module.a["x"]` and `module.a["y"]` do not.
+ * Checks whether two resources are in the same instance of every module that they share. For example, it returns false
+ * for resources in `module.a["x"]` and `module.a["y"]`.
  */
 function hasSameModuleInstances(a: string, b: string): boolean {
   const [left, right] = [parseAddress(a)?.modules ?? [], parseAddress(b)?.modules ?? []];

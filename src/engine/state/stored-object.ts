@@ -16,7 +16,7 @@ export interface ObjectToStore {
   readonly key: InstanceKey;
   readonly tainted: boolean;
   readonly schemaVersion: number;
-  /** The object to store. It must be fully known and have no marks. */
+  /** The attribute values to store. They must all be known, and marks such as `sensitive` must already be removed. */
   readonly object: Value;
   /** The paths of sensitive values. Paths that do not exist in the object are skipped. */
   readonly marks: readonly MarkedPath[];
@@ -30,7 +30,10 @@ export interface ObjectToStore {
   readonly createBeforeDestroy: boolean;
 }
 
-/** Serialises sensitive paths with a cache, because most instances share the marks of their resource type. */
+/**
+ * Serialises the paths of sensitive attributes. The result is cached, because most instances of a resource type have
+ * the same paths.
+ */
 const pathsText = memoize(serializeSensitivePaths);
 
 /**

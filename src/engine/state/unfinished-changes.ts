@@ -19,8 +19,8 @@ export class UnfinishedChanges {
   readonly #updates = new Map<string, Set<InstanceKey>>();
 
   /**
-   * The unfinished creates, by resource address. Each instance is marked as tainted and holds its planned values, with
-   * null for unknown values.
+   * The instances whose creation started but did not finish, by resource address. Each is marked as tainted and holds
+   * its planned values, with null in place of unknown values.
    */
   get resources(): ReadonlyMap<string, StateResource> {
     return this.#resources;
@@ -63,12 +63,13 @@ export class UnfinishedChanges {
     if (found?.instances.size === 0) this.#resources.delete(resource);
   }
 
-  /** Updates the set from a journal entry. An entry either marks the start of a create or update, or marks its end. */
+  /** Applies a journal entry, which records either the start or the end of a create or update operation. */
   note(entry: JournalEntry): void {
     if (entry.kind === "begin") this.begin(entry.type, entry.name, entry.instance, entry.module);
     else if (entry.kind === "update") this.beginUpdate(entry.resource, entry.key);
     else if (entry.kind === "put") {
-      // Storing a deposed object does not mean that its replacement has been created.
+      // A deposed object is saved before its replacement is created, so saving it does not complete the create
+      // operation.
       if (entry.instance.deposed === undefined) this.end(resourceAddress(entry), entry.instance.key);
     } else if ("resource" in entry && entry.deposed === undefined) this.end(entry.resource, entry.key);
   }

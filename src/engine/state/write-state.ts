@@ -22,8 +22,8 @@ export const formatState = (state: StateFile): string =>
   joinTextParts(serializeState(state, (instance) => indentJson(serializeInstance(instance), 4)));
 
 /**
- * Serialises a state in parts for storage. By default each instance is on one line, because indentation would double
- * the size.
+ * Serialises a state as a sequence of text chunks. By default, each instance is written on one line, because
+ * indentation would double the file size.
  */
 export function* serializeState(
   state: StateFile,
@@ -36,7 +36,7 @@ export function* serializeState(
   yield `,\n  "check_results": ${indentJson(escapeLikeGo(state.checkResults), 1)}\n}\n`;
 }
 
-/** Serialises the `outputs` field, indented for nesting level 1. */
+/** Serialises the `outputs` field of a state file, indented by one level. */
 export function serializeOutputs(outputs: ReadonlyMap<string, StateOutput>): string {
   if (outputs.size === 0) return "{}";
   const entries = [...outputs].sort(([a], [b]) => compareText(a, b));
@@ -104,7 +104,10 @@ function* resourceParts(
   yield "\n      ]\n    }";
 }
 
-/** Compares instance keys for sorting: no key comes first, then numbers, then strings. */
+/**
+ * Compares instance keys for sorting. An instance without a key sorts first, followed by numeric keys and then string
+ * keys.
+ */
 export function compareKeys(a: InstanceKey, b: InstanceKey): number {
   if (typeof a === "string" && typeof b === "string") return compareText(a, b);
   if (typeof a === "number" && typeof b === "number") return a - b;
@@ -124,8 +127,8 @@ export function serializeInstance(instance: StateInstance): string {
   if (instance.tainted) parts.push('"status":"tainted"');
   if (instance.deposed !== undefined) parts.push(`"deposed":${jsonString(instance.deposed)}`);
   parts.push(`"schema_version":${instance.schemaVersion}`);
-  // Run the regular expressions on a temporary string. Running them on `instance.attributes` would make V8 flatten that
-  // string, which permanently duplicates the substrings that instances share (see `serializeValue`).
+  // Run the regular expressions on a temporary string to save memory. Running them directly on `instance.attributes`
+  // would make V8 flatten it, giving each instance its own copy of the shared `ssh` JSON (see `serializeValue`).
   parts.push(escapeLikeGo(toSingleLine(`"attributes":${instance.attributes}`)));
   parts.push(`"sensitive_attributes":${toSingleLine(instance.sensitivePaths)}`);
   if (instance.private.length > 0) {

@@ -17,8 +17,8 @@ export interface ProviderFunctionParameter {
   readonly name: string;
   readonly type: Type;
   /**
-   * The parts of the argument, such as `vault_password`, that never appear in error messages. Errors are therefore safe
-   * to show even if these parts are sensitive.
+   * The paths within the argument, such as `vault_password`, whose values are never included in error messages. An
+   * error can be shown safely even if these values are sensitive.
    */
   readonly neverQuoted?: readonly Path[];
   /** The description of the parameter, in Markdown. */
@@ -35,7 +35,7 @@ export interface ProviderFunction {
   /** An optional final parameter. */
   readonly variadic?: ProviderFunctionParameter;
   /**
-   * Evaluates the function and returns a value for the `hosts` argument of a circuit.
+   * Evaluates the provider function and returns a map of hosts, suitable for the `hosts` argument of a `circuit` block.
    *
    * @param args the arguments, which are known, not null and already converted to the parameter types
    * @param directory the base directory for relative paths

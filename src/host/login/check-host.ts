@@ -1,4 +1,4 @@
-/** @module Validates the address and settings of a host in a circuit. */
+/** @module Validates the address and SSH settings of each host in a `circuit` block's `hosts` argument. */
 import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName } from "../../diagnostics/suggestions.ts";
@@ -20,11 +20,10 @@ import { checkSshSetting, hostSettings } from "./setting-names.ts";
 export type HostProblemReporter = (problem: Diagnostic, setting?: string) => void;
 
 /**
- * Validates one entry of a circuit's `hosts` and reports its problems.
+ * Validates one entry in the `hosts` argument of a `circuit` block.
  *
- * @param ownName the name of the host. If it is set, the host may have a `name` attribute with this value.
- * @returns the names of the settings whose values are unusable. Unknown settings are not included, because they are
- *   never used.
+ * @param ownName the host's name. If provided, the entry may repeat it in a `name` attribute.
+ * @returns the names of the settings that have invalid values. Unrecognised settings are reported but not returned.
  */
 export function checkHost(
   host: UnvalidatedLoginValue,
@@ -55,7 +54,7 @@ function checkHostObject(
   for (const { name, value } of entries) {
     if (name === "address") for (const setting of checkAddress(value, report)) unusable.add(setting);
     if (name === "groups") checkGroups(value, (problem) => reportUnusable(problem, name));
-    // An unknown setting is reported, but does not make the jump host unusable.
+    // An unrecognised setting in a bastion is reported as an error, but the rest of the bastion can still be used.
     if (name === "bastion")
       checkJumpHosts(
         value,
@@ -64,8 +63,8 @@ function checkHostObject(
       );
   }
   checkOneJumpPath(entries, reportUnusable);
-  // Warn only when checking source text. The same host is checked again after evaluation, which would duplicate the
-  // warning.
+  // Each host is checked twice, as HCL source and again after evaluation. Warn only the first time, to avoid
+  // duplicates.
   if (host.isFromSource) warnOfRepeatedJumpHosts(entries, report);
   if (entries.some(({ name }) => name === "address")) return unusable;
   if (!misspelt) report(missingAddressError({ range: host.range }));

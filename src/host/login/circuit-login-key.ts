@@ -1,24 +1,25 @@
 /**
- * @module Builds and parses the keys of `circuit_logins`. No part of a key contains a slash. A key has one of these
- * forms:
+ * @module Builds and parses the keys of the provider's `circuit_logins` map, which holds SSH secrets. A key has one of
+ * these forms, where CIRCUIT is the name of a `circuit` block and no part contains a slash:
  *
- * - `CIRCUIT` applies to all hosts of a circuit.
+ * - `CIRCUIT` applies to all hosts in the block.
  * - `CIRCUIT/HOST` applies to one host.
- * - `CIRCUIT/HOST/MEMBER` applies to a step or handler that has its own login, on one host.
- * - `CIRCUIT//MEMBER` applies to such a step or handler on any host.
+ * - `CIRCUIT/HOST/STEP` applies to a step or handler with its own SSH settings, on one host.
+ * - `CIRCUIT//STEP` applies to such a step or handler on any host.
  */
 
 /**
- * The parts of a `circuit_logins` key. `P` is the type of the host, which is a string or an expression that yields one.
+ * The parts of a key in the provider's `circuit_logins` map of SSH secrets. The host has type `P`, which is either a
+ * string or an expression that evaluates to a string.
  */
 export interface CircuitLoginKeyParts<P = string> {
   readonly circuit: string;
-  /** The host that the entry applies to, or undefined if it applies to any host. */
+  /** The host that the SSH secrets apply to, or undefined if they apply to any host. */
   readonly host?: P | undefined;
   readonly member?: string | undefined;
 }
 
-/** Returns the segments that form the key of an entry when they are concatenated. */
+/** Returns the pieces to concatenate into a `circuit_logins` map key, such as `["web/", host, "/config"]`. */
 export function entryNameSegments<P>({
   circuit,
   host,
@@ -32,7 +33,7 @@ export const formatEntryName = (parts: CircuitLoginKeyParts): string => entryNam
 
 /**
  * Returns the last segment of a `circuit_logins` key: `NAME` for a step, or `handler.NAME` for a handler. The prefix is
- * needed because both can have the same name.
+ * needed because a step and a handler can have the same name.
  */
 export const entryMember = (role: "step" | "handler", name: string): string =>
   role === "step" ? name : `handler.${name}`;
@@ -44,8 +45,8 @@ export const entryMember = (role: "step" | "handler", name: string): string =>
 export const getMemberName = (entryMember: string): string => entryMember.replace(/^handler\./, "");
 
 /**
- * Splits the `login` key of a stored `ssh` block into its parts, which identify a step even after it is removed from
- * the configuration.
+ * Splits a key of the form `CIRCUIT/HOST/STEP` into its parts. The key is stored in the state as `ssh.login`, so it
+ * identifies a step even after the step is removed from the configuration.
  */
 export function parseEntryName(name: string): CircuitLoginKeyParts {
   const [circuit = "", host, member] = name.split("/");
@@ -53,8 +54,8 @@ export function parseEntryName(name: string): CircuitLoginKeyParts {
 }
 
 /**
- * Returns the `circuit_logins` keys to look up, from most to least specific: `CIRCUIT/HOST/STEP`, `CIRCUIT//STEP`,
- * `CIRCUIT/HOST` and `CIRCUIT`.
+ * Returns the keys to try when looking up SSH secrets in the `circuit_logins` map, most specific first:
+ * `CIRCUIT/HOST/STEP`, `CIRCUIT//STEP`, `CIRCUIT/HOST` and `CIRCUIT`.
  */
 export function listFallbackNames({ circuit, host, member }: CircuitLoginKeyParts): readonly string[] {
   return [

@@ -14,14 +14,13 @@ import { getMemberName, listFallbackNames, parseEntryName } from "./circuit-logi
 import type { LoginProblem } from "./login-settings.ts";
 
 /**
- * Returns the login secrets that an `ssh` block refers to.
+ * Looks up the secrets for an `ssh` block, such as its password, in the provider's `circuit_logins` map.
  *
- * If the exact entry is missing, the lookup falls back to the entry for the step on any host, then the host, then the
- * circuit. This allows resources to be destroyed after they were removed from the configuration.
+ * If the exact key is missing, the lookup tries less specific keys: the step on any host, then the host, then the whole
+ * `circuit` block. This allows resources to be destroyed after they were removed from the configuration.
  *
- * @param ssh the `ssh` block, or undefined or null if the resource has none
- * @returns a map of settings, a problem if the secrets are known only after apply, or undefined if there is no matching
- *   entry
+ * @param ssh the resource's `ssh` block, if any
+ * @returns a map of settings, a problem if the secrets are known only after apply, or undefined if no key matches
  */
 export function findCircuitLogin(
   logins: Value | undefined,
@@ -35,9 +34,10 @@ export function findCircuitLogin(
 }
 
 /**
- * Returns advice for a failed login whose `circuit_logins` entry is missing, or undefined if no entry is missing.
+ * Returns a hint to add to an SSH authentication error if the host's secrets are missing from the provider's
+ * `circuit_logins` map. Returns undefined otherwise.
  *
- * A host without secrets needs no entry, so a missing entry is a problem only after the host has rejected the login.
+ * A missing entry is not an error in itself, because the host may not require any secrets.
  */
 export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undefined): string | undefined {
   const name = getLoginName(ssh);
@@ -72,14 +72,14 @@ const unknownSecretProblem: LoginProblem = {
 };
 
 /**
- * The placeholder that the compiler writes to `login` if a child module configures an SSH secret. It cannot collide
- * with a real circuit name.
+ * The placeholder value of `ssh.login` when a child module sets an SSH secret, which is not allowed. It is not a valid
+ * identifier, so it cannot collide with a real name.
  */
 export const moduleSecretMarker = "(secret in a module)";
 
 /**
- * Returns the error for an SSH secret that is set in a child module. Secrets stay out of the state by being passed in
- * the provider configuration, which only the root module can set.
+ * Returns the error for an SSH secret that is set in a child module. To keep secrets out of the state, Conn3x passes
+ * them in the provider configuration, which only the root module can set.
  */
 export const secretInModuleError = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
   errorDiagnostic(

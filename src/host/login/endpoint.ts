@@ -1,9 +1,8 @@
 /**
- * @module Determines the endpoint (address and port) of a login, and detects when an instance moves to a different
- * endpoint.
+ * @module Determines the SSH endpoint (address and port) of a resource, and detects when it changes.
  *
- * An address may be unknown until its machine is created. In that case, nothing was read from the new host during
- * planning.
+ * The address of a machine that has not been created yet may be unknown, in which case the plan cannot inspect that
+ * host.
  */
 
 import { BigFloat } from "../../values/big-float.ts";

@@ -1,6 +1,6 @@
 /**
- * @module Defines the errors for invalid hosts in a circuit. The same errors are used for source text and for evaluated
- * values.
+ * @module Defines the errors for invalid entries in a `circuit` block's `hosts` argument. The same errors are reported
+ * before and after expressions are evaluated.
  */
 import { type Diagnostic, type DiagnosticLocation, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
@@ -62,7 +62,7 @@ export const invalidAddressError = (actual: string, location: DiagnosticLocation
     location,
   );
 
-/** Creates the error for a host that has a `name` setting. */
+/** Creates the error for a `name` attribute in a host entry. It is not allowed, because the entry's key is the name. */
 export const nameSettingError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",

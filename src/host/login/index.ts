@@ -3,7 +3,7 @@
  * both HCL source text and evaluated values. Connections are made by `src/host/ssh`.
  */
 
-// The schema and the categories of settings.
+// The schema of the `ssh` block, and lists of its setting names.
 export { providerBlock, sshBlock } from "./schema.ts";
 export {
   getSettingAdvice,
@@ -45,12 +45,12 @@ export {
 } from "./jump-path.ts";
 export { getJumpPathKey } from "./jump-path-key.ts";
 
-// Login secrets, which are passed in circuit_logins.
+// SSH secrets, which are passed in the provider's `circuit_logins` map to keep them out of the state.
 export { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
 export { entryMember, entryNameSegments, formatEntryName } from "./circuit-login-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
 
-// The effective settings of a login and the host that it connects to.
+// Merging of SSH settings, and identification of the host that they connect to.
 export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
 export { getHostIdentity } from "./endpoint.ts";
 export { mergeLoginSettings, type LoginProblem } from "./login-settings.ts";

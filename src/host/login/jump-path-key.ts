@@ -1,6 +1,6 @@
 /**
- * @module Serializes a login's jump path for comparison. Private networks reuse addresses, so the same address behind
- * two different bastions belongs to two different hosts.
+ * @module Builds a comparison key from the jump hosts or proxy command that are used to reach a host. Private networks
+ * reuse addresses, so the same address behind two different bastions refers to two different hosts.
  */
 
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
@@ -8,12 +8,12 @@ import { at } from "../../values/path.ts";
 import { isPlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 
-/** A cache of jump path keys. It is effective because all instances on a host share the same `ssh` value. */
+/** Caches the result of `getJumpPathKey` for each `ssh` block, because all resources on a host share the same block. */
 const keyCache = new WeakMap<Value, string>();
 
 /**
- * Returns a string that identifies the jump path of an `ssh` block, ignoring bastion credentials. It is empty if no
- * jump path is set.
+ * Returns a string that identifies the route to a host: the `bastion`, `proxy_jump` or `proxy_command` setting of its
+ * `ssh` block, without credentials. Returns an empty string if none of them is set.
  */
 export function getJumpPathKey(ssh: Value | undefined): string {
   if (ssh === undefined) return "";

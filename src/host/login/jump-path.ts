@@ -1,9 +1,8 @@
 /**
- * @module Defines and validates the settings of a login's jump path, which is the route to a host through jump hosts or
- * a proxy command.
+ * @module Defines and validates `bastion`, `proxy_jump` and `proxy_command`, the SSH settings that route a connection
+ * through jump hosts or a proxy.
  *
- * The innermost block that has any of these settings defines the whole path. Settings from outer blocks are not merged
- * into it.
+ * If a block sets any of the three, it overrides all three from the enclosing blocks.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -28,20 +27,20 @@ const { attributes } = sshBlock.blocks.bastion!;
 /** The names of a jump host's settings in schema order, starting with `address`. */
 export const jumpHostSettingNames: readonly string[] = Object.keys(attributes);
 
-/** The settings of a jump host that must not be stored with a resource. */
+/** The names of a jump host's sensitive settings, such as `password`, which must be kept out of the state. */
 export const jumpHostSecrets: readonly string[] = jumpHostSettingNames.filter(
   (name) => attributes[name]!.sensitive,
 );
 
 /**
- * Returns the key of a jump host's secret within a `circuit_logins` entry, such as `bastion/0/password`.
+ * Returns the key under which a jump host's secret is passed to the provider, such as `bastion/0/password`.
  *
  * @param index the zero-based position of the jump host
  */
 export const jumpHostSecretName = (index: number, setting: string): string => `bastion/${index}/${setting}`;
 
 /**
- * Validates the `bastion` setting of a login.
+ * Validates the `bastion` SSH setting, which is a list of jump hosts.
  *
  * @param reportName receives the errors for unknown setting names, while `report` receives all other errors
  */
@@ -53,7 +52,7 @@ export function checkJumpHosts(
   if (input.kind === "unknown" || input.kind === "null") return;
   if (input.items !== undefined)
     for (const jumpHost of input.items) checkJumpHost(jumpHost, report, reportName);
-  // Source text must be a list. An evaluated value may also be a map or an object.
+  // A literal in the configuration must be a list, but the result of an expression may also be a map or an object.
   else if (input.isFromSource || input.kind !== "object") {
     report(
       errorDiagnostic(
@@ -96,7 +95,7 @@ export const missingBastionAddressError = (range: SourceRange): Diagnostic =>
     { range },
   );
 
-/** Reports an error if a login has more than one of `proxy_jump`, `proxy_command` and `bastion`. */
+/** Reports an error if more than one of `proxy_jump`, `proxy_command` and `bastion` is set. */
 export function checkOneJumpPath(
   settings: readonly UnvalidatedLoginAttribute[],
   report: (problem: Diagnostic, setting: JumpPathSetting) => void,
@@ -119,13 +118,16 @@ export function checkOneJumpPath(
 }
 
 /**
- * Checks whether a setting has a value. In source text, any expression other than `null` counts as set. After
- * evaluation, unknown values and empty lists also count as unset.
+ * Checks whether a setting has a value. Before evaluation, any expression other than `null` counts as set. After
+ * evaluation, null, unknown values and empty lists count as unset.
  */
 const isSet = ({ kind, isFromSource, items }: UnvalidatedLoginValue): boolean =>
   isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
-/** Warns if the settings of a login list the same jump host twice. This is not an error, because it may be intended. */
+/**
+ * Warns if `proxy_jump` or `bastion` lists the same jump host twice. This is not an error, because it may be
+ * intentional.
+ */
 export function warnOfRepeatedJumpHosts(
   settings: readonly UnvalidatedLoginAttribute[],
   report: DiagnosticCallback,

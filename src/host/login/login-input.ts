@@ -1,6 +1,6 @@
 /**
- * @module Represents host and login settings in a form that can be built from either source text or an evaluated value,
- * so that both can share the same validation code.
+ * @module Defines a common representation of SSH settings before and after HCL evaluation, so that the same code can
+ * validate both.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { unmark } from "../../values/marks.ts";
@@ -8,7 +8,7 @@ import { isElements, isEntries } from "../../values/nested-values.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 
-/** A host or login setting to validate, derived from source text or from an evaluated value. */
+/** A host entry or SSH setting to validate. It comes either from unevaluated HCL or from an evaluated value. */
 export interface UnvalidatedLoginValue {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
   /** A description of the input's type for use in messages, such as `a number`. */

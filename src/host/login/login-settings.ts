@@ -1,4 +1,6 @@
-/** @module Merges `ssh` blocks into the settings of a login. */
+/**
+ * @module Merges several `ssh` blocks, such as the provider's and a resource's, into the effective connection settings.
+ */
 
 import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { Unknown, type Value } from "../../values/value.ts";
@@ -16,7 +18,8 @@ export interface LoginProblem {
 }
 
 /**
- * Merges `ssh` blocks into one login, or returns a problem if the address is missing or a setting is still unknown.
+ * Merges `ssh` blocks into one set of connection settings. Returns a problem if the address is missing or a setting is
+ * still unknown.
  *
  * @param blocks `ssh` blocks or maps of their settings. Later ones override earlier ones, and null values are skipped.
  */

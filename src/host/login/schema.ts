@@ -1,4 +1,4 @@
-/** @module Defines the schemas of the login settings for target hosts and jump hosts. */
+/** @module Defines the schemas of the SSH connection settings for target hosts and jump hosts. */
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -16,8 +16,8 @@ import { validateHostName, validateUserName } from "../shell/login-names.ts";
 const checkSeconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
 
 /**
- * Validates a host address. It must not include a user or port, and must not be empty, which would connect to the
- * controller.
+ * Validates a host address, which must not include a user or port. An empty address is rejected because it would
+ * connect to the local machine.
  */
 function validateAddress(address: string, show: Show): string | undefined {
   const bad = validateHostName(address);
@@ -67,7 +67,7 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
         : "must be a comma-separated list of algorithm names",
   });
 
-/** The login settings that apply to both the target host and jump hosts. */
+/** The SSH settings that apply to both the target host and jump hosts. */
 const loginSettings: Readonly<Record<string, AttributeSchema>> = {
   port: number({
     optional: true,
@@ -181,7 +181,10 @@ const bastionBlock: BlockSchema = {
   blocks: {},
 };
 
-/** The schema of the `ssh` block in resources, circuits, steps and the provider configuration. */
+/**
+ * The schema of the `ssh` block, which holds the connection settings. It is the same in resources, `circuit` blocks,
+ * steps and the provider configuration.
+ */
 export const sshBlock: BlockSchema = {
   description:
     "Configures how Conn3x connects and logs in to the host. Omitted settings default to the values in the provider's `ssh` block. In the descriptions of these settings, the term controller refers to the machine that runs Conn3x.",
@@ -192,8 +195,8 @@ export const sshBlock: BlockSchema = {
       check: validateAddress,
     }),
     ...loginSettings,
-    // Changing this setting counts as a change to the host, because another file may map the same alias to a different
-    // machine.
+    // Unlike most SSH settings, this one can change which machine is managed, because another file may map the same
+    // alias to a different address.
     ssh_config_file: string({
       optional: true,
       description:

@@ -1,4 +1,7 @@
-/** @module Groups the names of login settings by where they are allowed and whether they may be stored. */
+/**
+ * @module Lists the names of SSH settings, grouped by where they are allowed and whether they may be stored in the
+ * state.
+ */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
@@ -10,8 +13,8 @@ import { sshBlock } from "./schema.ts";
 const sshSettings: readonly string[] = [...Object.keys(sshBlock.attributes), ...Object.keys(sshBlock.blocks)];
 
 /**
- * The login settings that a circuit's `ssh` block accepts, in schema order with `bastion` last. `address` is excluded
- * because it is set in `hosts`.
+ * The SSH settings that a `circuit` block can set for all of its hosts, in schema order with `bastion` last. `address`
+ * is excluded because it is set separately for each host.
  */
 export const sharedSshSettings: readonly string[] = sshSettings.filter(
   (name) => name !== "address" && name !== "login",
@@ -20,12 +23,15 @@ export const sharedSshSettings: readonly string[] = sshSettings.filter(
 /** The attribute names that are allowed in a host object. */
 export const hostSettings: readonly string[] = ["address", "vars", "groups", ...sharedSshSettings];
 
-/** The login settings that must not be stored with a resource. The secrets of bastions are listed separately. */
+/**
+ * The names of sensitive SSH settings, such as `password`, which must be kept out of the state. See `jumpHostSecrets`
+ * for bastions.
+ */
 export const secretSettings: readonly string[] = sharedSshSettings.filter(
   (name) => sshBlock.attributes[name]?.sensitive,
 );
 
-/** The login settings that may be stored in the state. */
+/** The names of the SSH settings that are not sensitive and may be stored in the state. */
 export const plainSettings: readonly string[] = sharedSshSettings.filter(
   (name) => !secretSettings.includes(name),
 );
@@ -38,7 +44,8 @@ export const reservedSettings: readonly string[] = ["connect_wait"].filter(
 );
 
 /**
- * Returns advice for a setting that exists but is not allowed in a circuit's `ssh` block, or undefined for other names.
+ * Returns a hint for the error that is shown if a user sets `address` or `login` in an `ssh` block that does not allow
+ * it. Returns undefined for other settings.
  */
 export const getSettingAdvice = (name: string): string | undefined =>
   name === "address"

@@ -5,7 +5,10 @@
 import capabilitiesLibrary from "./capabilities.sh";
 import { lines, raw, type Script, script } from "./script.ts";
 
-/** Defines `c3x_save_caps FILE` and `c3x_restore_caps FILE`. */
+/**
+ * Defines the shell functions `c3x_save_caps FILE` and `c3x_restore_caps FILE`, which save and restore a file's Linux
+ * capabilities.
+ */
 export const capabilities: Script = raw(capabilitiesLibrary);
 
 /**

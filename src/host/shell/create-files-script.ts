@@ -1,10 +1,10 @@
 /**
- * @module Builds the script that creates several new files with few processes. One process hashes all files, one syncs
- * them, and one runs for each distinct mode or owner. The files are then renamed in order, so a file exists only if all
- * earlier ones do.
+ * @module Builds a shell script that creates several new files in one batch, to start fewer processes on the host. It
+ * runs `sha256sum` and `sync` once, and `chmod` or `chown` once per distinct mode or owner. The files are then renamed
+ * into place in order.
  *
- * This fast path is used only if no other user can modify the directories and SELinux is disabled. Otherwise, and after
- * any failure, the remaining files are written individually by `put-script.ts`, which also reports the cause of a
+ * Batching requires that SELinux is disabled and that other users cannot modify the directories. Otherwise, or after a
+ * failure, the remaining files are written one at a time by `put-file-script.ts`, which also reports the cause of a
  * failure.
  */
 import { posix } from "node:path";
@@ -100,8 +100,8 @@ const createPrivate = (files: readonly FileWithShellVariables[]): Script =>
 for bits in $(c3x_exec_stat "$c3x_f_perms" ${listTemporaryPaths(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
 
 /**
- * Sets the path variables for files in one directory. Absolute paths are safe because only trusted users can modify
- * them.
+ * Returns shell code that assigns the temporary and final path of each file in one directory to variables. The script
+ * exits if untrusted users can modify the directory, so absolute paths are safe to use.
  */
 function assignPaths(files: readonly FileWithShellVariables[], run: string): Script {
   const variables = ({ path, temporary, target }: FileWithShellVariables) =>

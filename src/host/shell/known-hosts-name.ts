@@ -22,10 +22,10 @@ export function canonicalHostName(name: string): string {
 
 function canonicalAddress(name: string): string {
   const lowerCase = name.toLowerCase();
-  // This fast path matters because a large known_hosts file has thousands of addresses and is parsed after each new
-  // key.
+  // Return early for plain IPv4 addresses. Speed matters here, because a known_hosts file can have thousands of entries
+  // and is parsed again whenever a key is added.
   if (isIPv4(lowerCase)) return lowerCase;
-  // The URL parser implements the rules of inet_aton(3).
+  // The URL parser normalises short forms in the same way as inet_aton(3), so `10.1` becomes `10.0.0.1`.
   if (numericIPv4.test(lowerCase) && URL.canParse(`http://${lowerCase}`))
     return new URL(`http://${lowerCase}`).hostname;
   if (!isIPv6(lowerCase)) return lowerCase;

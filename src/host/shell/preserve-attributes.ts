@@ -8,12 +8,15 @@ import type { PutFileRequest } from "./put-file-request.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 
 /**
- * Defines the shell functions that this module's scripts call. They depend on `refuse` and the variables of
- * `put-script.ts`.
+ * Defines the shell functions that copy ACLs and extended attributes. They rely on the `refuse` function and the shell
+ * variables that `put-file-script.ts` defines.
  */
 export const preserveFunctions: Script = lines([raw(printXattrsLibrary), raw(preserveLibrary)]);
 
-/** Defines `c3x_clone_file FROM TO`, which copies a file with its ACL and extended attributes. It needs no other definitions. */
+/**
+ * Defines the self-contained shell function `c3x_clone_file FROM TO`, which copies a file with its ACL and extended
+ * attributes.
+ */
 export const cloneFile: Script = lines([raw(printXattrsLibrary), raw(cloneFileLibrary)]);
 
 const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the acl package, or remove the ACL'");
@@ -44,8 +47,8 @@ export function dropInheritedAcl({ mode, owner }: PutFileRequest): Script {
 }
 
 /**
- * Copies the ACL of the original file to its backup. Otherwise, the ACL mask would become the permissions of the owning
- * group.
+ * Copies the ACL of the original file to its backup. Without the ACL, the group bits of the mode (which hold the ACL
+ * mask) could give the file's group more access than it had before.
  *
  * @param args the arguments of `c3x_copy_acl`
  */

@@ -15,8 +15,8 @@ export interface PutFileRequest {
   readonly owner?: string;
   readonly group?: string;
   /**
-   * The user (name or UID) who may own a parent directory under a world-writable location such as `/tmp`. Defaults to
-   * `owner`.
+   * The user (name or UID) who is trusted to own a parent directory inside a world-writable location such as `/tmp`.
+   * This guards against directories that an attacker created in advance. Defaults to `owner`.
    */
   readonly directoryOwner?: string;
   /** Whether to write to the target of a symbolic link at `path`. If false, the link itself is replaced. */

@@ -25,7 +25,10 @@ import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
 import { safetyCheckFunctions } from "./walk/safety-checks.ts";
 import { requireNoSquattedParent } from "./walk/squatting-check.ts";
 
-/** The exit status for a write that the script refused. Standard error contains the reason. */
+/**
+ * The script's exit status when it refuses to write the file, for example because the path is unsafe. The reason is
+ * printed to standard error.
+ */
 export const refusedStatus = 71;
 /** The exit status for uploaded content that does not match the expected hash. */
 export const damagedStatus = 72;
@@ -35,7 +38,7 @@ export const invalidStatus = 73;
 /** The default permission bits of a new file, regardless of the host's umask. */
 export const newFileMode = 0o644;
 
-/** The content that the host must receive, as bytes or as their SHA-256 hash. */
+/** The expected file content, as bytes or as a SHA-256 hash. It is used to verify the upload. */
 type ExpectedContent = Buffer | { readonly sha256: string };
 
 const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
@@ -48,7 +51,7 @@ export const putScript: typeof putCommands = (request, source, run) =>
   lines([putFunctions, putCommands(request, source, run)]);
 
 /**
- * Returns the commands that write a file and verify its hash. They must follow {@link putFunctions}.
+ * Returns the shell commands that write a file and verify its hash. The script must include {@link putFunctions} first.
  *
  * @param source a shell command that writes the content to standard output
  * @param run the identifier of the current run, which is used in temporary file names
@@ -162,8 +165,8 @@ exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
 
 /**
- * Runs the `validate` command with its output on standard error. A subshell keeps it from changing the script's
- * variables.
+ * Runs the `validate` command and redirects its output to standard error. It runs in a subshell, so that it cannot
+ * change the script's variables.
  */
 const runValidation = (command: string, file: string): Script => {
   const text = command.replace(/%([%s])/g, (_, placeholder) => (placeholder === "%" ? "%" : file));
@@ -177,8 +180,8 @@ const validateInDirectory = (command: string): Script => script`file=$c3x_reache
 ${runValidation(command, '"$file"')}`;
 
 /**
- * Runs the validation command on a private copy of the file, because other users can modify the target directory. It
- * must run before the file becomes writable by other users.
+ * Runs the validation command on a private copy of the new file. This is used if other users can write to the target
+ * directory. It must run before chown or chmod lets other users modify the file.
  */
 const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
 trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
@@ -223,8 +226,8 @@ fi`;
 const restoreSetIdBits = raw('case $old_mode in [2467]???) chmod -- "$old_mode" "$name" || exit 1 ;; esac');
 
 /**
- * Overwrites an existing file in place, or runs `rename` if it does not exist. The owner and mode change only if
- * requested.
+ * Returns shell code that overwrites an existing file in place, or runs the `rename` script if the file does not exist
+ * yet. An existing file keeps its owner and mode unless the request sets them.
  */
 function overwriteOrRename({ mode, owner, group }: PutFileRequest, rename: Script): Script {
   const chown =
@@ -294,8 +297,8 @@ ${
 fi`;
 
 /**
- * Sets the requested owner and group, defaulting to those of the old file. An unneeded chown is skipped, as it may not
- * be permitted.
+ * Sets the owner and group of the new file, which default to the old file's. When the old ownership is kept and already
+ * matches, chown is skipped, because the user may not be allowed to run it.
  */
 function setOwnership(owner: string | undefined, group: string | undefined): Script {
   const keep = script`if [ -n "$like_owner" ]; then
@@ -304,8 +307,8 @@ function setOwnership(owner: string | undefined, group: string | undefined): Scr
 ${group === undefined ? resetInheritedGroup : raw("")}
 fi`;
   if (owner === undefined && group === undefined) return keep;
-  // Both parts are always passed, because BusyBox chown reads a missing part from the link in /proc instead of the
-  // file.
+  // Always pass both the owner and the group. If one is omitted, BusyBox chown takes it from the /proc/self/fd symlink
+  // instead of from the file.
   const isPartial = owner === undefined || group === undefined;
   return script`${keep}
 ${isPartial ? script`has=\${like_owner:-$(c3x_exec_stat %u:%g -L "$held")} || exit 1` : raw("")}

@@ -12,15 +12,18 @@
  */
 
 /**
- * The symbol that identifies a {@link Script}. It is global, so it also matches scripts from a plug-in's copy of this
- * module.
+ * The symbol that identifies a {@link Script}. It uses `Symbol.for`, so that scripts are also recognised if a plug-in
+ * bundles its own copy of this module.
  */
 const isShellText: unique symbol = Symbol.for("conn3x.script") as never;
 
 /** Shell code that is safe to run. Create instances with {@link script} or {@link raw}. */
 export class Script {
   readonly [isShellText] = true;
-  /** @param isTidy whether the script may share a subshell with other queries. See {@link tidy}. */
+  /**
+   * @param isTidy whether the script leaves the shell's state unchanged, so that it can share a subshell with other
+   *   read-only scripts. See {@link tidy}.
+   */
   constructor(
     readonly text: string,
     readonly isTidy?: true,
@@ -48,10 +51,10 @@ const literal = (raw: string): string => raw.replace(/\\(\$\{|`)/g, "$1");
 export const raw = (text: string): Script => new Script(text);
 
 /**
- * Marks a complete query as safe to share a subshell with other queries, which saves a process on the host.
+ * Marks a read-only script as safe to run in the same subshell as other scripts, which saves a process on the host.
  *
- * Except in its own subshells, the query must not exit or change shell options, traps, descriptors, `IFS` or the
- * environment. It must also set each variable before reading it.
+ * The script must not exit or change shell options, traps, file descriptors, `IFS` or the environment, unless it does
+ * so in a nested subshell. It must also set each variable before reading it.
  */
 export const tidy = ({ text }: Script): Script => new Script(text, true);
 

@@ -1,6 +1,6 @@
 /**
- * @module Registers long shell fragments that many scripts contain. A connection sends each fragment only once and
- * stores it in a variable.
+ * @module Keeps a registry of long shell fragments that many scripts share. Each fragment is sent to the host only once
+ * per connection and is then cached in a shell variable.
  */
 import { quote, type Script } from "./script.ts";
 
@@ -12,7 +12,10 @@ const fragments: string[] = [];
  */
 export const sharedFragments: readonly string[] = fragments;
 
-/** Registers a module-level script as a fragment that is sent only once per connection, and returns it unchanged. */
+/**
+ * Registers shared shell code so that it is sent to the host only once per connection, and returns it unchanged. Call
+ * it at module load time.
+ */
 export function registerFragment(fragment: Script): Script {
   fragments.push(quote(fragment.text).slice(1, -1));
   return fragment;

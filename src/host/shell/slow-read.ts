@@ -1,13 +1,19 @@
 /**
- * @module Lets a script signal that its next command may be slow. Without this signal, a query times out if the host
- * does not respond for 30 seconds.
+ * @module Lets a script signal that its next command may be slow. Without this signal, a read-only script times out if
+ * the host does not respond for 30 seconds.
  */
 import { raw, type Script } from "./script.ts";
 
-/** The name of the shell function that signals a slow read. It is defined only in the shells that run queries. */
+/**
+ * The name of the shell function that a script calls before a slow command to avoid a timeout. It is only available to
+ * read-only scripts.
+ */
 export const slowReadFunction = "conn3x_slow";
 
-/** Signals that the next command may be slow. It can run repeatedly, but not while standard output is redirected. */
+/**
+ * Shell code that tells Conn3x not to time out on the next command, which may be slow. It can be used more than once,
+ * but not while standard output is redirected.
+ */
 export const reportSlowRead: Script = raw(
   `! command -v ${slowReadFunction} >/dev/null || ${slowReadFunction}`,
 );

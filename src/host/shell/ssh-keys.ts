@@ -1,6 +1,6 @@
 /**
- * @module Implements OpenSSH's formats for keys and hashed host names. The SSH client and the kinds that edit SSH files
- * both use it.
+ * @module Implements OpenSSH's formats for keys and hashed host names. It is shared by the SSH client and the resource
+ * types that edit files such as `known_hosts`.
  */
 import { createHash, createHmac } from "node:crypto";
 
@@ -17,8 +17,8 @@ export function keyType(key: Buffer): string {
 }
 
 /**
- * Returns whether the type field of a line names the type of its key. OpenSSH also accepts the name of an RSA signature
- * algorithm there (`sshkey_type_from_name` in sshkey.c).
+ * Checks whether the key type on a `known_hosts` or `authorized_keys` line matches the key itself. Like OpenSSH, it
+ * also accepts `rsa-sha2-256` and `rsa-sha2-512` for RSA keys (`sshkey_type_from_name` in sshkey.c).
  */
 export const isTypeOfKey = (type: string, key: Buffer): boolean =>
   type !== "" && keyType(key) === type.replace(/^rsa-sha2-(?:256|512)/, "ssh-rsa");

@@ -13,12 +13,16 @@ import { registerFragment } from "./shared-script-fragments.ts";
 import sweepLibrary from "./temporary-files.sh";
 import { walkFunctions } from "./walk/safe-walk.ts";
 
-/** Returns the hash of a target path, which is part of the names of all its temporary files. */
+/**
+ * Returns a short hash of a destination path. Temporary file names include it, so that leftover files can be matched to
+ * their destination.
+ */
 export const temporaryFamily = (path: string): string =>
   createHash("sha256").update(path).digest("hex").slice(0, 12);
 
 /**
- * Returns an unpredictable name for a temporary file of `path`. The name is shell code, because it includes `$$`.
+ * Returns an unpredictable temporary file name to use while writing `path`. The name includes `$$`, so it is returned
+ * as shell code.
  *
  * @param run the identifier of the current run, as 8 hexadecimal digits
  */
@@ -27,14 +31,14 @@ export const temporaryName = (path: string, run = randomHex()): Script =>
 
 const randomHex = (): string => randomBytes(4).toString("hex");
 
-/** Defines `c3x_sweep FAMILIES`, which removes abandoned temporary files from the working directory. */
+/** Defines the shell function `c3x_sweep`, which removes abandoned temporary files from the working directory. */
 export const sweepFunction = registerFragment(raw(sweepLibrary));
 
 /**
- * Removes abandoned temporary files from the working directory. It must follow {@link walkFunctions} and
- * {@link sweepFunction}.
+ * Returns a command that removes abandoned temporary files from the working directory. The script must include
+ * {@link walkFunctions} and {@link sweepFunction} first.
  *
- * @param paths the target paths whose abandoned temporary files are removed regardless of their age
+ * @param paths the destination paths whose abandoned temporary files are removed regardless of their age
  */
 export const sweep = (paths: readonly string[]): Script =>
   script`c3x_sweep ${paths.map(temporaryFamily).join(" ")}`;

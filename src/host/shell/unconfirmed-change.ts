@@ -1,10 +1,10 @@
 /**
- * @module Builds the host scripts for an unconfirmed change, which is rolled back unless it is confirmed in time. This
- * is similar to `commit confirmed` on a router.
+ * @module Builds the shell scripts for a risky change that the host rolls back automatically unless it is confirmed in
+ * time, like `commit confirmed` on a router.
  *
- * A host can have only one unconfirmed change at a time, and its directory acts as the lock. The directory contains the
- * rollback script and a token named `pending-ID`. Only one process can remove the token, and that process decides the
- * outcome. The second login confirms the change, while the first login, the timer or the next run rolls it back.
+ * Only one such change can be in progress on a host, and its directory acts as the lock. The directory contains the
+ * rollback script and a token named `pending-ID`. The first process to remove the token decides the outcome. A new SSH
+ * connection confirms the change, while the original connection, the timer or the next run rolls it back.
  */
 import { type Script, script } from "./script.ts";
 
@@ -26,8 +26,8 @@ export interface UnconfirmedChange {
 const tokenPath = (id: string): string => `${directory}/pending-${id}`;
 
 /**
- * Defines `c3x_undo TOKEN`, which rolls the change back if the token still exists. It continues if the connection is
- * lost.
+ * Defines the shell function `c3x_undo TOKEN`, which rolls back the change unless it was already confirmed or rolled
+ * back. The rollback keeps running if the SSH connection drops.
  */
 const undoFunction = script`c3x_undo() (
   trap '' HUP PIPE
@@ -90,7 +90,8 @@ export const rollBackChange = (id: string): Script => script`${undoFunction}
 c3x_undo ${tokenPath(id)}`;
 
 /**
- * Silently rolls back an unconfirmed change from a killed run, so that a read does not report the change as applied.
+ * Silently rolls back an unconfirmed change that a killed run left behind, so that the next refresh does not mistake it
+ * for a completed change.
  */
 export const rollBackAbandonedChange: Script = script`${undoFunction}
 for c3x_token in ${directory}/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`;

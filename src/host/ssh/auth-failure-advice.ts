@@ -1,7 +1,4 @@
-/**
- * @module Adds a login's `refusalAdvice` to authentication errors, to explain why a credential may be missing from the
- * login.
- */
+/** @module Adds a hint to SSH authentication errors that explains why a password or key may be missing. */
 import { HostError, type HostErrorCode } from "./host-error.ts";
 import type { HostSession } from "./host-session.ts";
 

@@ -28,12 +28,12 @@ export class UnrecordedChanges {
     this.#changes.set(change.address, change);
   }
 
-  /** Discards the change to an instance, after a later change to the same instance has been recorded. */
+  /** Stops tracking an instance's unsaved change, because a later change to that instance was saved to the journal. */
   settle(address: string): void {
     this.#changes.delete(address);
   }
 
-  /** Discards all changes, after the state has been written successfully. */
+  /** Forgets the unsaved changes. Call it after a successful state write, which includes all of them. */
   clear(): void {
     this.#changes.clear();
   }

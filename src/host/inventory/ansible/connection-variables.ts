@@ -1,11 +1,13 @@
 /**
- * @module Converts Ansible's connection variables to login settings, based on the documentation of its `ssh` and `sudo`
- * plug-ins.
+ * @module Converts Ansible's connection variables, such as `ansible_user`, to Conn3x's SSH settings. The mapping is
+ * based on the documentation of Ansible's `ssh` and `sudo` plug-ins.
  */
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { splitShellWords } from "./ini.ts";
 
-/** Converts the value of a variable to login settings, or returns an error phrase such as `must be a string`. */
+/**
+ * Converts the value of an Ansible connection variable to SSH settings, or returns an error such as `must be a string`.
+ */
 type ConnectionVariableConverter = (value: Plain, location: string) => PlainObject | string;
 
 const stringSetting =
@@ -116,7 +118,7 @@ export const connectionVariables = indexByName([
   ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", secretSetting("passphrase")],
 ]);
 
-/** Builds a map from rows whose first element is a space-separated list of names. */
+/** Builds a lookup table from `[names, converter]` pairs, where `names` is a space-separated list of aliases. */
 function indexByName(
   rows: readonly (readonly [string, ConnectionVariableConverter])[],
 ): ReadonlyMap<string, ConnectionVariableConverter> {

@@ -1,4 +1,4 @@
-/** @module Converts an Ansible inventory to a value for the `hosts` argument of a circuit. */
+/** @module Converts an Ansible inventory to the map of hosts that a `circuit` block accepts in its `hosts` argument. */
 
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { isHostName } from "../../login/index.ts";
@@ -27,9 +27,9 @@ const maxListedProblems = 20;
  *
  * @param path an inventory file, or a directory of inventory files
  * @param directory the base directory for relative paths
- * @returns an object that maps each host name to its `address`, `groups`, `vars` and login settings
- * @throws InventoryError if the inventory is invalid or empty. An empty inventory is rejected so that a wrong path does
- *   not plan the removal of everything.
+ * @returns an object that maps each host name to its `address`, `groups`, `vars` and SSH settings
+ * @throws InventoryError if the inventory is invalid or empty. Otherwise, a wrong path could result in a plan that
+ *   destroys everything.
  */
 export function readAnsibleHosts(
   path: string,
@@ -78,7 +78,8 @@ function mergeVariables(
     ...groups
       .flatMap(({ variables }) => [...variables])
       .filter(([name]) => name !== "ansible_group_priority"),
-    // The first group is "all". Its variables from the playbook directory rank below those of every other group.
+    // The first group is always "all". It is loaded separately so that every other group overrides it, even if its
+    // variables come from the playbook directory.
     ...files.variables("group_vars", groups.slice(0, 1)),
     ...files.variables("group_vars", groups.slice(1)),
     ...host.variables,

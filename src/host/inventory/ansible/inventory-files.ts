@@ -19,7 +19,7 @@ import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./va
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
 
-/** The extensions of variable files in Ansible's search order. Only the first file that exists is read. */
+/** The extensions of variable files, in the order in which Ansible tries them. The first match is used. */
 const yamlExtensions = ["", ".yml", ".yaml", ".json"];
 
 /**
@@ -35,14 +35,16 @@ export interface InventoryFileOptions extends VaultOptions {
 }
 
 /**
- * The files of one inventory. Paths are not made absolute, so messages show them as configured. All methods throw
- * `InventoryError`.
+ * Loads the files of an Ansible inventory. Error messages show paths as the user wrote them. All methods throw
+ * `InventoryError` on failure.
  */
 export class InventoryFiles {
   readonly inventory = new Inventory();
   readonly #directory: string;
   readonly #vault: VaultOptions;
-  /** The directories that are searched for `group_vars` and `host_vars`: the inventory's first, then the playbooks'. */
+  /**
+   * The directories to search for `group_vars` and `host_vars`: the inventory directory, then the playbook directory.
+   */
   readonly #bases: readonly string[];
   /** A cache of parsed variable files, keyed by path without the extension. */
   readonly #variables = new Map<string, InventoryVariablesByName>();
@@ -60,8 +62,8 @@ export class InventoryFiles {
   }
 
   /**
-   * Returns the variables of hosts or groups in order of increasing precedence. The playbook directory overrides the
-   * inventory's.
+   * Returns the variables in `group_vars` or `host_vars` for the given groups or hosts, lowest precedence first. Files
+   * in the playbook directory override files in the inventory directory.
    */
   variables(
     folder: "group_vars" | "host_vars",
@@ -108,8 +110,8 @@ export class InventoryFiles {
   }
 
   /**
-   * Lists the accepted files below a directory recursively, sorted by name. If `path` is a file, only that file is
-   * returned.
+   * Recursively lists the files in a directory whose names pass the `accepts` filter, sorted by name. If `path` is a
+   * file, returns just that file.
    */
   #files(path: string, accepts: (name: string) => boolean): readonly string[] {
     if (!this.#stat(path)?.isDirectory()) return [path];

@@ -57,7 +57,7 @@ export class Inventory {
     for (const name of names) {
       const known = this.hosts.get(name);
       const host = known ?? declare(this.hosts, name, location);
-      // Ansible uses the port only from the first occurrence of a host.
+      // As in Ansible, a port in `host:port` is ignored unless this is the first time that the host is listed.
       if (known === undefined && port !== undefined)
         host.variables.set("ansible_port", { value: port, location });
       if (group !== this.#ungrouped) host.parents.add(group);
@@ -77,7 +77,7 @@ export class Inventory {
     );
   }
 
-  /** Returns the length of the longest path from the group `all` to this group. */
+  /** Returns how deeply a group is nested below the `all` group. If it has several parents, the deepest one counts. */
   #depth(group: HostOrGroup): number {
     const depth =
       this.#depths.get(group) ?? 1 + Math.max(0, ...[...group.parents].map((parent) => this.#depth(parent)));

@@ -1,6 +1,6 @@
 /**
- * @module Decrypts Ansible Vault's payload formats 1.1 and 1.2, as its guide describes them under "Format of files encrypted
- * with Ansible Vault".
+ * @module Decrypts Ansible Vault formats 1.1 and 1.2. See "Format of files encrypted with Ansible Vault" in the Ansible
+ * documentation.
  */
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
 import { inventoryErrorAt } from "../inventory-error.ts";

@@ -13,7 +13,7 @@ import { hasJinja, type InventoryVariable, type InventoryVariablesByName } from 
 import { parseInteger } from "./python-literal.ts";
 import { decryptVault } from "./vault.ts";
 
-/** Loads the `yaml` library lazily, so that plans without YAML files do not pay for loading it. */
+/** Loads the `yaml` library on first use, to avoid the startup cost when no YAML files are read. */
 const yaml = (): typeof import("yaml") => require("yaml");
 
 /** The limits for alias expansion, which protect against recursive and exponentially growing aliases. */
@@ -34,8 +34,8 @@ export class YamlFile {
   readonly #document: Document;
   readonly #vaultPassword: string | undefined;
   /**
-   * The target node of each alias. It is precomputed because the library would search the whole document for every
-   * alias.
+   * Maps each YAML alias to its anchor node. The map is built once, because the `yaml` library would search the whole
+   * document for every alias.
    */
   readonly #targets = new Map<unknown, unknown>();
   #nodes = 0;
@@ -160,8 +160,8 @@ export class YamlFile {
 }
 
 /**
- * Converts a scalar according to PyYAML's rules for yaml.org/type. Dates and infinities remain strings, because HCL
- * cannot store them.
+ * Converts a YAML scalar to a string, number, boolean or null, using PyYAML's rules (yaml.org/type). Dates and
+ * infinities remain strings, because HCL cannot store them.
  */
 function scalarValue({ value, type, tag }: Scalar): Plain {
   const text = String(value ?? "");

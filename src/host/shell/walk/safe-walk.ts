@@ -12,8 +12,8 @@ import safeWalkLibrary from "./safe-walk.sh";
 import { squattedParentCheck } from "./squatting-check.ts";
 
 /**
- * Defines the functions of `safe-walk.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.
- * The main ones are `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`. They change the working directory.
+ * Defines the shell functions that change the working directory without following untrusted symlinks. The main ones are
+ * `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`.
  */
 export const walkFunctions: Script = registerFragment(
   lines([
@@ -26,7 +26,8 @@ export const walkFunctions: Script = registerFragment(
 );
 
 /**
- * Returns a script that enters the parent directory of `path`, where the object is then available as `./$c3x_name`.
+ * Returns a script that changes to the parent directory of `path`. Later commands can refer to the file as
+ * `./$c3x_name`.
  *
  * If the path is unsafe or inaccessible, the script calls `c3x_refuse` with the reason. The caller must define that
  * function, and the function must exit.

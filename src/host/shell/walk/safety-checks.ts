@@ -8,6 +8,7 @@ import { registerFragment } from "../shared-script-fragments.ts";
 import safetyChecksLibrary from "./safety-checks.sh";
 
 /**
- * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `safety-checks.sh`. It must follow `walkFunctions`.
+ * Defines the shell functions, such as `c3x_is_safe_to`, that check whether a file is safe to operate on if an attacker
+ * could have planted it. The script must include `walkFunctions` first.
  */
 export const safetyCheckFunctions: Script = registerFragment(raw(safetyChecksLibrary));

@@ -6,21 +6,24 @@
 import { raw, type Script, script } from "../script.ts";
 import squattingCheckLibrary from "./squatting-check.sh";
 
-/** Defines `c3x_is_squatted PARENT OBJECT`. It must follow `walkFunctions`. */
+/**
+ * Defines the shell function `c3x_is_squatted`, which checks whether another user may have created a path in advance in
+ * a directory such as `/tmp`. The script must include `walkFunctions` first.
+ */
 export const squattingCheckFunctions: Script = raw(squattingCheckLibrary);
 
 /**
- * Returns the explanation for a squatted object, which is one that another user may have created in advance. In a
- * message, it follows the object's name.
+ * Returns the error text for a file or directory that another user may have created in advance. The caller puts the
+ * path in front of it.
  *
- * @param ownerSetting the step's setting for specifying the expected owner
+ * @param ownerSetting the name of the setting in which the user can specify the expected owner
  */
 export const squattedReason = (ownerSetting: string): string =>
   `is in a directory that every user can write to, and its owner may have created it in advance. Remove it or choose another path. If you trust the owner, set ${ownerSetting} to that user (if the step supports it), or set become_user to that user in the step's ssh block`;
 
 /**
- * Defines the shell function behind {@link requireNoSquattedParent}. It is included in `walkFunctions`, so it is sent
- * to the host only once per connection.
+ * Defines the shell function that rejects a parent directory if another user may have created it in advance.
+ * {@link requireNoSquattedParent} calls it. It is part of `walkFunctions`, so it is sent only once per connection.
  */
 export const squattedParentCheck: Script = script`c3x_check_parents() {
   [ -z "$c3x_squatted_dir" ] || { [ $# -eq 1 ] && [ -n "$(find "$c3x_squatted_dir" -prune -user "$1")" ]; } ||
@@ -28,10 +31,10 @@ export const squattedParentCheck: Script = script`c3x_check_parents() {
 }`;
 
 /**
- * Calls `c3x_refuse` if another user may have created the working directory or one of its ancestors in advance. It must
- * run after `c3x_check_ancestors` or a function that calls it.
+ * Returns a command that fails through `c3x_refuse` if another user may have created the working directory or one of
+ * its parents in advance. `c3x_check_ancestors` must have run first.
  *
- * @param owner the user name or UID that the step sets. A directory of this user is accepted.
+ * @param owner the configured owner (name or UID). Directories that belong to this user are trusted.
  */
 export const requireNoSquattedParent = (owner: string | undefined): Script =>
   owner === undefined ? raw("c3x_check_parents") : script`c3x_check_parents ${owner}`;

@@ -40,7 +40,7 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
     );
     agent.getIdentities((error, keys) => {
       clearTimeout(timer);
-      // The message is the only way to distinguish the errors of `ssh2`.
+      // The `ssh2` library does not set error codes here, so the message text has to be compared.
       const isReachable = error?.message !== "Failed to connect to agent";
       const reason = isReachable ? "it sent an invalid response" : "it cannot be reached";
       done(error ? new AgentError(reason) : ((keys as ParsedKey[] | undefined) ?? []));
@@ -54,7 +54,7 @@ export interface CachingSshAgent {
   listKeys(): Promise<readonly ParsedKey[] | AgentError>;
 }
 
-/** Creates a client for the login's SSH agent. Returns undefined if the login does not use an agent. */
+/** Creates an SSH agent client that caches the key list. Returns undefined if the connection does not use an agent. */
 export function createCachedAgent({ agentSocket }: EffectiveLogin): CachingSshAgent | undefined {
   if (agentSocket === undefined) return undefined;
   const agent = new SizeLimitedSshAgent(agentSocket);
@@ -75,8 +75,8 @@ export const isOneOfKeys =
     keys.some((other) => other.equals(key.getPublicSSH()));
 
 /**
- * Checks whether the SSH agent has the login's configured key. If the login configures no key, or its public key cannot
- * be determined, any key in the agent counts.
+ * Checks whether the SSH agent holds the key that is configured for the connection. If no key is configured, or its
+ * public key cannot be determined, returns true as long as the agent holds any key.
  */
 export async function canAgentProvideKey(login: EffectiveLogin): Promise<boolean> {
   if (login.agentSocket === undefined) return false;

@@ -1,4 +1,4 @@
-/** @module Turns keys and passwords into authentication offers for `ssh2`. */
+/** @module Converts keys and passwords to the authentication attempts that the `ssh2` library sends to a host. */
 import type {
   AnyAuthMethod,
   AuthenticationType,
@@ -18,7 +18,10 @@ export const maxNotes = 20;
 export interface AuthOffer {
   /** The name of the authentication method in the SSH protocol (RFC 4252). */
   readonly method: AuthenticationType;
-  /** The description of the credential in messages. All signature variants of a key share one label. */
+  /**
+   * The description of the credential in messages. A key keeps the same label when it is tried with different signature
+   * algorithms.
+   */
   readonly label: string;
   readonly authMethod: AnyAuthMethod;
   /** The public key in SSH wire format, if the credential is a key. */
@@ -32,16 +35,16 @@ export interface CredentialGroup {
   readonly method: AuthenticationType;
   readonly label: string;
   /**
-   * Whether to report one note for the whole group, rather than one per credential, if the host does not accept this
-   * authentication method.
+   * If true and the host does not support this authentication method, the error message mentions the group once instead
+   * of listing each credential.
    */
   readonly isReportedAsGroup?: true;
   find(): Promise<readonly AuthOffer[]>;
 }
 
 /**
- * Returns one offer for each allowed signature algorithm of a key. If the key cannot be offered, the reason is added to
- * `notes`.
+ * Returns one authentication attempt for each signature algorithm that is allowed for a key. If the key cannot be used,
+ * the reason is added to `notes`.
  */
 export function keyOffers(
   { user: username, algorithms }: EffectiveLogin,
@@ -79,8 +82,8 @@ function restrictAgentToKey(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent 
 }
 
 /**
- * Returns the offers for the login's password: first the `password` method, then `keyboard-interactive` with a single
- * hidden prompt.
+ * Returns the two ways to authenticate with the configured password: the SSH `password` method, followed by
+ * `keyboard-interactive`.
  */
 export function passwordOffers(
   { user: username, password }: EffectiveLogin,
@@ -96,8 +99,8 @@ export function passwordOffers(
       authMethod: {
         type: "keyboard-interactive",
         username,
-        // The password is only sent in response to the first single hidden prompt. Other prompts may be for a second
-        // factor, or for a replacement of an expired password.
+        // Send the password only once, and only if the host shows a single prompt with hidden input. Other prompts may
+        // ask for a second factor or a new password.
         prompt: (_name, instructions, _language, prompts, finish) => {
           if (prompts.length === 1 && prompts[0]!.echo !== true && !hasSentPassword) {
             hasSentPassword = true;
@@ -106,7 +109,7 @@ export function passwordOffers(
           }
           const promptText = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
           const note = `the prompt ${JSON.stringify(printableExcerpt(promptText))}: only a single password prompt is supported`;
-          // A host can send any number of prompts, so the notes are limited.
+          // Limit the number of notes in the error message, because a host can send any number of prompts.
           if (notes.length < maxNotes && !notes.includes(note)) notes.push(note);
           finish([]);
         },

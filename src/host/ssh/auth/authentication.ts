@@ -40,7 +40,7 @@ export interface AuthenticationState {
 
 /**
  * Prepares the credentials for one connection attempt. Hosts limit the number of tries, so the order matters:
- * 1. the keys that the login or else `ssh_config` configures for the host, each from its file or from the agent;
+ * 1. the keys that are configured in the `ssh` block or in `ssh_config`, loaded from a file or from the agent;
  * 2. the agent's other keys;
  * 3. the default identity files;
  * 4. the same keys with other signature algorithms;
@@ -65,7 +65,7 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
     const again = method === "keyboard-interactive" && tried.includes("password");
     if (accepted.includes(label) || (again && hostAccepts?.includes("password"))) return false;
     if (hostAccepts === null || hostAccepts.includes(method)) return true;
-    // After the host has accepted one key, notes about the remaining keys would only be noise.
+    // Once the host has accepted one key, the error message does not need to explain why the other keys were skipped.
     if (notes.length < maxNotes && (method !== "publickey" || accepted.length === 0)) {
       notes.push(`${label}: the host does not accept ${method}`);
     }
