@@ -467,6 +467,9 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
     expect(renderPlan(plan([change(unreadChange)]), options)).toBe(
       "\nNo changes. The state matches the configuration. No host was read, so drift was not checked.\n",
     );
+    expect(renderPlan(plan([{ ...change(unreadChange), unreached: true }]), options)).toBe(
+      "\nNo changes. The state matches the configuration. No object could be read, so drift was not checked.\n",
+    );
     expect(renderPlan(plan([]), options)).toBe(
       "\nNo changes. The configuration does not manage any objects.\n",
     );

@@ -139,8 +139,11 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
   const compared = `Checked ${instanceCount(read.length)}${formatOnHosts(collectHosts(read).size)} and found nothing to do.${coverage}`;
   const matchPhrase = isPartial ? "The selected objects match" : "The hosts match";
   if (read.length === changes.length) return `${heading} ${matchPhrase} the configuration.\n\n${compared}\n`;
-  if (read.length === 0)
-    return `${heading} The state matches the configuration. No host was read, so drift was not checked.${coverage}\n`;
+  if (read.length === 0) {
+    // A read can also fail on a host that was reached, for example if a guard script cannot start.
+    const cause = changes.some(({ unreached }) => unreached) ? "No object could be read" : "No host was read";
+    return `${heading} The state matches the configuration. ${cause}, so drift was not checked.${coverage}\n`;
+  }
   const matching =
     missing.partlyUnread.length === 0
       ? "The hosts that were read match the configuration."

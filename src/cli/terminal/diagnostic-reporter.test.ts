@@ -132,3 +132,13 @@ On other hosts:
     ]);
   });
 });
+
+it("merges failed reads of one step across hosts, but not those of different steps", () => {
+  const failed = (step: string, host: string) =>
+    warningDiagnostic("host-read-failed", "Failed to read from the host", "command could not be checked.", {
+      host,
+      stepName: `web / ${step} on ${host}`,
+    });
+  const folded = foldWarnings([failed("a", "web1"), failed("a", "web2"), failed("b", "web1")]);
+  expect(folded.map(({ stepName }) => stepName)).toEqual(["web / a on web1", "web / b on web1"]);
+});

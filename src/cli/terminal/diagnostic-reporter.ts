@@ -90,10 +90,13 @@ export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 /**
  * Returns the key by which warnings from different hosts are merged, or undefined if the diagnostic must stay separate.
  */
-function getGroupingKey({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
+function getGroupingKey(diagnostic: Diagnostic): string | undefined {
+  const { severity, code, summary, detail, host, range, stepName } = diagnostic;
   if (severity !== "warning" || host === undefined) return undefined;
   if (isHostLevelDiagnostic({ code })) return summary;
-  return JSON.stringify([summary, detail, range?.file.name, range?.start]);
+  // A failed refresh has no source range, so only the name distinguishes two steps that fail in the same way.
+  const step = code === "host-read-failed" ? stepName?.slice(0, -` on ${host}`.length) : undefined;
+  return JSON.stringify([summary, detail, range?.file.name, range?.start, step]);
 }
 
 /**

@@ -172,7 +172,8 @@ export function createProviderLog(
         const key = objectKey(request.type, request.current);
         read.add(key);
         for (const diagnostic of response.diagnostics)
-          if (diagnostic.attribute === undefined) hostDiagnostics.add(diagnosticKey(diagnostic));
+          if (diagnostic.attribute === undefined && diagnostic.code !== "host-read-failed")
+            hostDiagnostics.add(diagnosticKey(diagnostic));
         if (response.realNames !== undefined)
           realNames.set(objectKey(request.type, response.state), response.realNames);
         if (response.differences !== undefined)

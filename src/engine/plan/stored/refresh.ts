@@ -13,6 +13,7 @@ import type { MarkedPath } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
+import type { StepIdentity } from "../../../values/step-name.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
@@ -268,13 +269,13 @@ async function readInstance(
 }
 
 /**
- * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute. An unreachable host is
- * then reported only once (rule C12).
+ * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute or a single unreadable
+ * object. An unreachable host is then reported only once (rule C12).
  */
-function attributeToHost(diagnostic: Diagnostic, subject: InstanceIdentity): Diagnostic {
+export function attributeToHost(diagnostic: Diagnostic, subject: StepIdentity): Diagnostic {
   const { host, ...instance } = instanceLocation(subject);
   if (diagnostic.attribute !== undefined || host === undefined) return { ...instance, ...diagnostic };
-  return { host, ...diagnostic };
+  return { ...(diagnostic.code === "host-read-failed" && instance), host, ...diagnostic };
 }
 
 const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
