@@ -6,6 +6,7 @@ import {
   hostWarning,
   isHostLevelDiagnostic,
   operationError,
+  withPermissionAdvice,
 } from "./host-diagnostics.ts";
 
 describe("a host diagnostic", () => {
@@ -74,5 +75,18 @@ test.each([{ output: [] }, { output: ["  no"] }])(
       advice: ["Retry."],
     });
     expect(failureReason(error)).toBe("Could not install it (exit status 2)");
+  },
+);
+
+test.each([
+  ["deploy", false, "root", /\nThe operation ran as the login user\. .*set become = true/],
+  ["root", true, "app", /\nThe operation ran as the become user\. .*change become_user/],
+  ["deploy", true, "root", /denied\.$/],
+  ["root", false, "app", /denied\.$/],
+])(
+  "advises on a permission error for %s with become = %s and become_user = %s",
+  (user, become, becomeUser, detail) => {
+    const error = hostError(new HostError("write", "web1", "mkdir: Permission denied"));
+    expect(withPermissionAdvice({ user, become, becomeUser }, error).detail).toMatch(detail);
   },
 );

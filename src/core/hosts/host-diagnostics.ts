@@ -6,7 +6,7 @@ import {
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
+import type { HostError, HostErrorCode, Login } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -140,25 +140,34 @@ export const failureReason = ({
 const permissionDeniedPattern =
   /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
 
-const isPermissionError = ({ severity, detail, failureCause }: Diagnostic): boolean =>
-  severity === "error" && (permissionDeniedPattern.test(detail) || failureCause === "search-denied");
+const isPermissionProblem = ({ detail, failureCause }: Diagnostic): boolean =>
+  permissionDeniedPattern.test(detail) || failureCause === "search-denied";
 
 /**
- * Adds a hint to set `become = true` to "permission denied" errors, unless the connection already uses `become` or logs
- * in as root.
+ * Appends a hint about `become` or `become_user` to a "permission denied" diagnostic, unless the effective user is
+ * already root.
  */
+export function withPermissionAdvice<T extends Diagnostic>(
+  { user, become, becomeUser }: Pick<Login, "user" | "become" | "becomeUser">,
+  diagnostic: T,
+): T {
+  if (!isPermissionProblem(diagnostic) || (become ? becomeUser : user) === "root") return diagnostic;
+  const advice = become
+    ? "The operation ran as the become user. Give that user access, or change become_user in the ssh block."
+    : "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
+  return { ...diagnostic, detail: `${diagnostic.detail}\n${advice}` };
+}
+
+/** Applies {@link withPermissionAdvice} to the errors of an apply. */
 export function withBecomeAdvice(
   logins: ProviderLogins,
   request: ApplyRequest,
   response: ApplyResponse,
 ): ApplyResponse {
-  if (!response.diagnostics.some(isPermissionError)) return response;
+  if (!response.diagnostics.some(isPermissionProblem)) return response;
   const object = isNull(request.planned) ? request.prior : request.planned;
   const login = resolveConfiguredLogin(logins, request.login ?? getFields(object)?.get("ssh"));
-  if ("problem" in login || login.become || login.user === "root") return response;
-  const advice =
-    "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
-  const advised = (one: Diagnostic) =>
-    isPermissionError(one) ? { ...one, detail: `${one.detail}\n${advice}` } : one;
+  if ("problem" in login) return response;
+  const advised = (one: Diagnostic) => (one.severity === "error" ? withPermissionAdvice(login, one) : one);
   return { ...response, diagnostics: response.diagnostics.map(advised) };
 }

@@ -27,7 +27,7 @@ import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
-import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
+import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ExistingObjectRequest, ExistingObjectResponse } from "../provider.ts";
 import {
@@ -120,8 +120,9 @@ export async function checkPlan(
       ),
       ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
     ];
+    const advised = checked.map((one) => withPermissionAdvice(session.login, one));
     return {
-      diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(checked, String(object.id), found), others),
+      diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
       ...getSideEffects(kind, found, object, removals),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,

@@ -14,6 +14,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
+import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { withRemovableMembers } from "../members/track-list-items.ts";
 import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -95,7 +96,10 @@ async function checkAbsentState(
     ...getRunContext(context, session),
   });
   return {
-    diagnostics: downgradePersistentErrors(checked, mayFollow),
+    diagnostics: downgradePersistentErrors(
+      checked.map((one) => withPermissionAdvice(session.login, one)),
+      mayFollow,
+    ),
     ...getSideEffects(kind, found, gone, removals),
   };
 }

@@ -3,7 +3,8 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
@@ -15,7 +16,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { hostWarning } from "../hosts/host-diagnostics.ts";
+import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
 import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
@@ -62,7 +63,7 @@ export async function readResource(
     const known = { applied, data: { ...before, ...(machine && { machine }), ...getReadEndpoint(request) } };
     const response = isAnotherMachine(data, machine)
       ? replacedMachineResponse(request, session)
-      : await buildReadResponse(context, request, kind, known, found);
+      : await buildReadResponse(context, request, kind, { ...known, session }, found);
     return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
   } catch (error) {
     return unreadResponse(request, readFailureDiagnostic(error));
@@ -171,19 +172,22 @@ async function buildReadResponse(
   { hashes }: ProviderContext,
   request: ReadRequest,
   kind: AnyStepKind,
-  { applied, data }: { readonly applied: Value; readonly data: PrivateData },
+  {
+    applied,
+    data,
+    session,
+  }: { readonly applied: Value; readonly data: PrivateData; readonly session: Session },
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
   const object = plainObject(applied);
   if (found.state === "unreadable") {
-    return unreadResponse(
-      request,
-      warningDiagnostic(
-        "host-read-failed",
-        "Failed to read from the host",
-        `${kind.id.of(object)} ${found.why}. Its stored state was not updated.`,
-      ),
+    const warning = warningDiagnostic(
+      "host-read-failed",
+      "Failed to read from the host",
+      `${kind.id.of(object)} ${found.why}. Its stored state was not updated.`,
     );
+    const advised = withPermissionAdvice(session.login, withFailureCause(warning, found.cause));
+    return unreadResponse(request, withoutFailureCause(advised));
   }
   if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
     return withWarning(unchangedResponse(request), unconfirmedChangeWarning);
