@@ -72,3 +72,11 @@ test("deletes files only if a manifest lists them", () => {
   ]);
   expect(archiveKind.remove(...host({}).read(settings))).toEqual([]);
 });
+
+test.each([
+  [{}, "the downloaded archive for /opt/app"],
+  [{ url: null, host_source: "/srv/app.tgz" }, "the archive /srv/app.tgz"],
+])("names the archive of %j in the message about a failed decompression", (values, name) => {
+  const [unpack] = apply(values);
+  expect(unpack?.do === "script" && unpack.script.text).toContain(`c3x_archive='${name}'`);
+});

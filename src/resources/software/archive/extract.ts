@@ -39,6 +39,12 @@ find tree ! -type d ${others} -exec rm -f {} + || exit
 find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
 }
 
+/** Names the archive in messages. A URL is omitted because it may contain a token. */
+function describeArchive({ path, url, host_source: hostSource }: Desired<ArchiveSettings>): string {
+  if (hostSource !== null) return `the archive ${hostSource}`;
+  return `the ${url === null ? "uploaded" : "downloaded"} archive for ${path}`;
+}
+
 /** A script that exits with an error if a symbolic link in `./tree` may point outside that directory. */
 export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
 
@@ -49,6 +55,7 @@ export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
 export function extract(desired: Desired<ArchiveSettings>): Script {
   const include = desired.include ?? [];
   return lines([
+    script`c3x_archive=${describeArchive(desired)}`,
     raw(unpackScript),
     stripLeadingDirectories(desired.strip ?? 0),
     ...(include.length === 0 ? [] : [keepIncludedPaths(include)]),

@@ -78,7 +78,7 @@ function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Scri
   const copy =
     path === null
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
-      : script`${printPinnedFile(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable file`}`;
+      : script`${printPinnedFile(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable regular file`}`;
   if (path !== null && checksum === null)
     return script`if [ "$c3x_euid" = 0 ]; then
 ${requireTrustedContent(path, "can be modified by other users, who could then control the files that root extracts. Set checksum, or move it to a directory that only root can write to")}

@@ -1,6 +1,6 @@
 # Extracts ./archive into ./tree, and exits on failure. The format is detected from the first bytes. Implementations
 # and versions of tar and unzip handle malicious file names differently, so the listing is checked first. Needs
-# programs.sh.
+# programs.sh, and the name of the archive for messages in c3x_archive.
 
 # c3x_check_listing
 # Fails with a message if the archive contains an unsafe entry. It compares the short listing in ./names with the
@@ -55,7 +55,8 @@ if [ "$tool" = unzip ]; then
   rm -rf tree/__MACOSX
 else
   c3x_need tar
-  [ -z "$tool" ] || { "$tool" -dc <archive >plain && mv -f plain archive; } || exit
+  [ -z "$tool" ] || { "$tool" -dc <archive >plain && mv -f plain archive; } ||
+    c3x_fail "could not decompress $c3x_archive. It may be damaged or incomplete."
   { tar -tf archive >names && tar -tvf archive >long; } 2>errors ||
     c3x_fail 'the file is not a tar or zip archive, or it is damaged' "$(head -n 3 errors)"
   c3x_check_listing >&2 || exit
