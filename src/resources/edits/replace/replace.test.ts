@@ -42,3 +42,13 @@ test.each([
 ])("for the content %j, reports %j during the plan", (text, summaries) =>
   expect(planned(text)).toEqual(summaries),
 );
+
+test.each([
+  ["some\\8more", "8"],
+  ["\\g<port>", "port"],
+])("names the unknown capture group in %j unless the value is sensitive", (replacement, group) => {
+  const [error] = replaceKind.check!({ regexp: "old", replacement });
+  expect(error!.detail).toContain(`capture group ${group}, which "regexp" does not define.`);
+  expect(error!.detail).toContain("four backslashes (\\\\\\\\) in a quoted string");
+  expect(error!.withoutValues).not.toContain(group);
+});

@@ -101,13 +101,18 @@ export const replaceKind = defineStep({
 
 function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): readonly Diagnostic[] {
   if (typeof regexp !== "string" || typeof replacement !== "string") return [];
-  if (findUnknownBackreference(replacement, compileRegexp(regexp)) === undefined) return [];
-  const detail =
-    'The setting "replacement" refers to a capture group that "regexp" does not define. To insert a literal backslash, write two backslashes.';
+  const unknown = findUnknownBackreference(replacement, compileRegexp(regexp));
+  if (unknown === undefined) return [];
+  const group = unknown.replace(/^\\(?:g<)?|>$/g, "");
+  const advice = String.raw`To insert a literal backslash, write four backslashes (\\\\) in a quoted string, or two in a heredoc.`;
+  const detail = `The setting "replacement" refers to capture group ${group}, which "regexp" does not define. ${advice}`;
   return [
-    errorDiagnostic("unknown-capture-group", "Unknown capture group", detail, {
-      attribute: at("replacement"),
-    }),
+    {
+      ...errorDiagnostic("unknown-capture-group", "Unknown capture group", detail, {
+        attribute: at("replacement"),
+      }),
+      withoutValues: `The setting "replacement" refers to a capture group that "regexp" does not define. ${advice}`,
+    },
   ];
 }
 
