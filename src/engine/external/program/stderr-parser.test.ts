@@ -58,3 +58,12 @@ test("suggests -refresh=false for a dependency cycle between deletions of Conn3x
   expect(normaliseEngineMessage(cycle, "").detail).toContain("-refresh=false");
   expect(normaliseEngineMessage("Cycle: local.a, local.b", "").detail).toBe("");
 });
+
+test("removes the second full stop from a template error and points to earlier lines", () => {
+  const call = 'Call to function "templatefile" failed: t.tftpl:4,1-2:';
+  const shown = (text: string) => normaliseEngineMessage("Error in function call", `${call} ${text}`).detail;
+  expect(shown("Invalid expression; Expected an expression..")).toMatch(/an expression\.$/);
+  expect(shown('Extra characters after interpolation expression; use "$${" instead of just "${"..')).toMatch(
+    /just "\$\{"\. The "\$\{" that is not closed may be on an earlier line of the template\.$/,
+  );
+});

@@ -29,6 +29,18 @@ const reorderedAdvice =
   "This cycle occurs when steps or handlers are reordered, for example with depends_on = [handler.NAME], and replaced in the same run. To resolve it, apply once with -refresh=false.";
 
 /**
+ * Corrects an engine's error about a failed function call. If the function is `templatefile`, the message ends with two
+ * full stops, and reports an unclosed sequence at the next unexpected token, which can be on a later line.
+ */
+function clarifyFunctionError(detail: string): string {
+  if (!detail.startsWith("Call to function ")) return detail;
+  const text = detail.replace(/(?<!\.)\.\.$/, ".");
+  return text.includes("Extra characters after interpolation expression")
+    ? `${text} The "\${" that is not closed may be on an earlier line of the template.`
+    : text;
+}
+
+/**
  * Adapts the summary and detail of an engine diagnostic for display. Engines put lists of problems into the summary,
  * but Conn3x shows a summary on one line, so the extra lines are moved to the detail.
  */
@@ -39,7 +51,9 @@ export function normaliseEngineMessage(
   const end = summary.indexOf("\n");
   const [first, rest] = end === -1 ? [summary, ""] : [summary.slice(0, end), summary.slice(end).trim()];
   const isReordered = /^Cycle: .*conn3x_\S+ \(destroy\)/.test(first);
-  const text = [rest, detail, isReordered ? reorderedAdvice : ""].filter((part) => part !== "").join("\n\n");
+  const text = [rest, clarifyFunctionError(detail), isReordered ? reorderedAdvice : ""]
+    .filter((part) => part !== "")
+    .join("\n\n");
   return { summary: first.trim(), detail: text.replace(disableLockingAdvice, "") };
 }
 
