@@ -461,7 +461,14 @@ const cases: Readonly<Record<string, ErrorCase>> = {
       `  step "a" {\n    file {\n      path = «conn3x_file.web__b»[host.name].path\n    }\n  }\n  ${validStep("b")}`,
     ),
     summary: "Dependency cycle",
-    detail: "conn3x_file.web__a depends on conn3x_file.web__b depends on conn3x_file.web__a",
+    detail:
+      "web / a depends on web / b depends on web / a. Each step implicitly depends on the previous step.",
+  },
+  "reports a cycle between circuits through a local value without mentioning the step order": {
+    text: `circuit "a" {\n  hosts = { web1 = "10.0.0.1" }\n  depends_on = [circuit.b]\n  ${validStep("one")}\n}\nlocals {\n  x = conn3x_file.a__one["web1"].path\n}\ncircuit "b" {\n  hosts = { web1 = "10.0.0.1" }\n  step "two" {\n    file {\n      path = «local.x»\n    }\n  }\n}\n`,
+    summary: "Dependency cycle",
+    detail:
+      "a / one depends on b / two depends on local.x depends on a / one. Remove one of these dependencies",
   },
   "rejects a cycle of local values": {
     text: "locals {\n  a = «local.b»\n  b = local.a\n}\n",

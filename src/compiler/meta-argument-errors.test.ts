@@ -179,7 +179,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "rejects a step that depends on its own compiled resource": {
     text: step("    depends_on = [«conn3x_file.web__a»]"),
-    summary: "conn3x_file.web__a refers to itself",
+    summary: "web / a refers to itself",
     detail: "cannot depend on its own value",
   },
   "rejects a step that depends on an undeclared resource": {
@@ -190,7 +190,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects a circuit that depends on its own step": {
     text: `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n  depends_on = [«conn3x_file.web__a»]\n  ${validStep("a", "when = host.facts.os != null")}\n}\n`,
     summary: "Dependency cycle",
-    detail: "conn3x_file.web__a",
+    detail: "web / a",
   },
   "rejects a step that depends on an undeclared module": {
     text: step("    depends_on = [«module.network»]"),

@@ -1,11 +1,13 @@
 /** @module Defines checks that can stop a run even though the configuration is valid, such as deadlock detection. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { displayName } from "../values/step-name.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
 import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { sortTopologically } from "./graph/topological-sort.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { StateFile } from "./state/state.ts";
+import { subjectFromAddress } from "./step-address.ts";
 
 /**
  * Reports an error if a rollout or `order = "host"` would deadlock. For example, step 2 on the first host may depend on
@@ -20,7 +22,7 @@ export function checkForDeadlock(
   const groups = buildTaskGroups({ ...decided, loaded });
   const { cycle } = sortTopologically(new Map(groups.map(({ name, after }) => [name, after])));
   if (cycle === undefined) return;
-  const resources = [...new Set(cycle.map((name) => name.split(" ")[1]!))];
+  const resources = [...new Set(cycle.map((name) => displayName(subjectFromAddress(name.split(" ")[1]!))))];
   problems.report(
     errorDiagnostic(
       "host-dependency-cycle",

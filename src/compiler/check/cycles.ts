@@ -2,6 +2,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { displayName } from "../../values/step-name.ts";
 import { collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { NamedExpression, Resource } from "../model.ts";
@@ -29,6 +30,8 @@ export function findCycles(
   locals: Iterable<NamedExpression>,
 ): DependencyCycles {
   const graph = buildGraph(resources, locals);
+  const origins = new Map(resources.map(({ address, origin }) => [address, origin]));
+  const nodeName = (address: string): string => displayName({ ...origins.get(address), address });
   const diagnostics: Diagnostic[] = [];
   const members = new Set<string>();
   const done = new Set<string>();
@@ -55,7 +58,11 @@ export function findCycles(
         const cycle = trail.slice(depth);
         const nodes = cycle.map(({ node }) => node);
         const taken = cycle.map(({ edges, next }) => edges[next - 1]!);
-        diagnostics.push(cycleError(nodes, taken));
+        const usesStepOrder = taken.some(
+          ({ source, to }, i) =>
+            source === "order" && areStepsOfOneCircuit(origins.get(nodes[i]!), origins.get(to)),
+        );
+        diagnostics.push(cycleError(nodes.map(nodeName), taken, usesStepOrder));
         for (const node of nodes) members.add(node);
       } else if (!done.has(edge.to)) enter(edge.to);
     }
@@ -76,10 +83,21 @@ interface CycleSearchFrame {
  */
 const edgeSourcePriority: readonly DependencyEdge["source"][] = ["depends_on", "expression", "order"];
 
-function cycleError(nodes: readonly string[], edges: readonly DependencyEdge[]): Diagnostic {
+/** Distinguishes the order of steps from the other `order` edges, which involve handlers or connect two circuits. */
+const areStepsOfOneCircuit = (a: Resource["origin"], b: Resource["origin"]): boolean =>
+  a?.role === "step" && b?.role === "step" && a.circuit === b.circuit;
+
+function cycleError(
+  nodes: readonly string[],
+  edges: readonly DependencyEdge[],
+  usesStepOrder: boolean,
+): Diagnostic {
   const { range } = edgeSourcePriority.flatMap(
     (source) => edges.find((edge) => edge.source === source) ?? [],
   )[0]!;
+  const advice = usesStepOrder
+    ? "Each step implicitly depends on the previous step. Remove one of the explicit references to break the cycle."
+    : "Remove one of these dependencies to break the cycle.";
   return nodes.length === 1
     ? errorDiagnostic(
         "self-reference",
@@ -90,7 +108,7 @@ function cycleError(nodes: readonly string[], edges: readonly DependencyEdge[]):
     : errorDiagnostic(
         "dependency-cycle",
         "Dependency cycle",
-        `${[...nodes, nodes[0]].join(" depends on ")}. Each step implicitly depends on the previous step. Remove one of the explicit references to break the cycle.`,
+        `${[...nodes, nodes[0]].join(" depends on ")}. ${advice}`,
         { range },
       );
 }

@@ -13,9 +13,11 @@ import type { MarkedPath } from "../../values/marks.ts";
 import { type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
 import { schemaMarks } from "../../values/schema/sensitive-paths.ts";
 import { compareText } from "../../values/set-order.ts";
+import { displayName } from "../../values/step-name.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
+import { subjectFromAddress } from "../step-address.ts";
 import { DiagnosticCollector } from "./diagnostic-collector.ts";
 import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
 import { withDirectLookups } from "./hosts/optimize-step-references.ts";
@@ -322,10 +324,11 @@ function dependencyCycleError(
   resources: ReadonlyMap<string, { readonly resource: Resource }>,
 ) {
   const { range } = resources.get(cycle[0]!)!.resource;
+  const names = cycle.map((address) => displayName(subjectFromAddress(address)));
   if (cycle.length === 1) {
     return errorDiagnostic(
       "self-reference",
-      `${cycle[0]} refers to itself`,
+      `${names[0]} refers to itself`,
       "A resource cannot depend on itself or on any of its own instances. Remove the reference.",
       {
         range,
@@ -335,7 +338,7 @@ function dependencyCycleError(
   return errorDiagnostic(
     "dependency-cycle",
     "Dependency cycle between resources",
-    `Each of these resources depends on the next: ${[...cycle, cycle[0]].join(" → ")}. Remove one of the dependencies.`,
+    `Each of these resources depends on the next: ${[...names, names[0]].join(" → ")}. Remove one of the dependencies.`,
     { range },
   );
 }
