@@ -1,4 +1,4 @@
-/** @module Determines the object ID to show in an event. */
+/** @module Determines the resource ID to show in progress messages during refresh and apply. */
 
 import type { MarkedPath } from "../values/marks.ts";
 import { isEntries } from "../values/nested-values.ts";

@@ -1,4 +1,7 @@
-/** @module The events of a run. They form one ordered stream from which all progress output is rendered. */
+/**
+ * @module Defines the progress events that are emitted during plan and apply. All progress output is rendered from
+ * them.
+ */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { InstancePlanAction } from "../revision/plan-decision.ts";
 
@@ -6,16 +9,19 @@ import type { InstancePlanAction } from "../revision/plan-decision.ts";
 export interface EventSubject {
   readonly address: string;
   readonly host: string | undefined;
-  /** The name of the circuit, prefixed with its module address if it has one: `web` or `module.a["x"].web`. */
+  /**
+   * The name of the `circuit` block that contains the step, including any module path, such as `web` or
+   * `module.a["x"].web`.
+   */
   readonly circuit: string | undefined;
   readonly member: string | undefined;
-  /** The key in the step's own `for_each`, if it has one. */
+  /** The value of `each.key` for this instance, if the user set `for_each` on the step. */
   readonly ownKey?: string | undefined;
 }
 
 /**
- * A progress event or diagnostic of a run. Times are in milliseconds on the process's monotonic clock. `id` is the
- * object's ID, if it has one that is safe to show.
+ * A progress event or diagnostic from a plan or apply. Times are in milliseconds on a monotonic clock. `id` is the
+ * resource ID, and is omitted if it is unknown or sensitive.
  */
 export type Event =
   | {
@@ -32,12 +38,13 @@ export type Event =
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       /**
-       * Whether a delete only removes the instance from the state, leaving the object on the host. `perhaps` means that
-       * the plan does not show this.
+       * Set if a delete only removes the instance from the state and leaves the file, package or other object on the
+       * host. The value is "perhaps" if the plan does not indicate whether the object stays.
        */
       readonly kept?: true | "perhaps";
       /**
-       * Whether a handler will execute its action. If absent, assume that it does so only when its instance is created.
+       * Whether a handler will run its action, such as restarting a service. If this field is omitted, the handler runs
+       * only if `action` is "create".
        */
       readonly runs?: boolean;
       readonly at: number;
@@ -49,13 +56,13 @@ export type Event =
       readonly action: Exclude<InstancePlanAction, "none" | "replace">;
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
-      /** Whether a delete left the object on the host. The default is false. */
+      /** True if a delete only removed the instance from the state and left the host unchanged. Defaults to false. */
       readonly kept?: boolean;
       /** Whether an update turned out to be unnecessary once all values were known. The default is false. */
       readonly unchanged?: boolean;
       /**
-       * Whether a handler executed its action. If absent, assume that it did so only if its instance was created. It is
-       * also false for a command step that a guard condition skipped.
+       * Whether a handler ran its action, such as restarting a service. If this field is omitted, the handler ran only
+       * if `action` is "create". It is also false for a command step that was skipped by one of its conditions.
        */
       readonly runs?: boolean;
       readonly at: number;
@@ -71,7 +78,7 @@ export type Event =
       readonly elapsed: number;
     }
   /**
-   * An instance was skipped, for example because an earlier step on its host or an instance that it refers to failed.
+   * Reports that an instance was skipped, for example because a dependency or an earlier step on the same host failed.
    */
   | {
       readonly kind: "apply_skipped";
@@ -83,12 +90,12 @@ export type Event =
 
 export type EventSink = (event: Event) => void;
 
-/** Returns the current time of the clock that events use, in milliseconds. */
+/** Returns the current time for event timestamps, in milliseconds since the process started. */
 export const now = (): number => performance.now();
 
 /**
- * Wraps an event sink to drop refresh events. They would be misleading for a saved plan, which replays recorded reads
- * instead of contacting hosts.
+ * Wraps an event listener to filter out refresh events. They would be misleading when a saved plan is applied, because
+ * the refresh then reuses recorded results instead of contacting hosts.
  */
 export const withoutReads =
   (events: EventSink): EventSink =>

@@ -43,7 +43,7 @@ import { loadVariables, readVariableConstraint } from "./variables/variables.ts"
 
 /** A resource in one module instance, ready to be evaluated. */
 export interface LoadedResource extends ResourceReferences {
-  /** The configured resource. Its address and circuit name include the module path. */
+  /** The resource block. In a child module, its address is prefixed with the module path. */
   readonly resource: Resource;
   readonly module: ModuleInstance;
   readonly type: ResourceTypeInfo;
@@ -59,19 +59,19 @@ export interface LoadedResource extends ResourceReferences {
   readonly after: readonly string[];
   /** The sorted addresses of the resource's direct and indirect dependencies. */
   readonly allPredecessors: readonly string[];
-  /** The direct and indirect dependencies without module instance keys, as the state stores them in `dependencies`. */
+  /** The direct and indirect dependencies in the form that the state file uses, which omits module instance keys. */
   readonly dependencies: readonly string[];
 }
 
-/** The schema of a resource type, with derived data that is computed only once. */
+/** The schema of a resource type, together with cached information that is derived from the schema. */
 export interface ResourceTypeInfo {
   readonly name: string;
   readonly schema: ResourceSchema;
-  /** The value type of the resource's objects. */
+  /** The HCL object type that describes the attributes of an instance. */
   readonly objectType: Type;
   /**
-   * The paths that the schema marks as sensitive. Paths inside repeated blocks depend on the object and are not
-   * included.
+   * The attribute paths that the schema marks as sensitive. Paths inside repeated blocks are omitted, because the
+   * number of blocks varies between instances.
    */
   readonly sensitive: readonly MarkedPath[];
 }
@@ -86,12 +86,12 @@ export interface LoadedConfiguration {
   readonly resources: ReadonlyMap<string, LoadedResource>;
   /** All module instances, starting with the root module. */
   readonly modules: readonly ModuleInstance[];
-  /** The circuits that have hosts, indexed by qualified name, such as `web` or `module.a["x"].web`. */
+  /** The `circuit` blocks that define their own `hosts`, keyed by full name, such as `web` or `module.a["x"].web`. */
   readonly circuits: ReadonlyMap<string, LoadedCircuit>;
 }
 
 export interface LoadedCircuit {
-  /** The configured circuit. Its name includes the module path. */
+  /** The `circuit` block. In a child module, its name is prefixed with the module path. */
   readonly circuit: Circuit;
   readonly module: ModuleInstance;
 }
@@ -100,10 +100,13 @@ export interface EvaluationLoadOptions {
   readonly configuration: Configuration;
   readonly schema: ProviderSchema;
   readonly variables: readonly VariableInput[];
-  /** The function table to use during planning. */
+  /** The functions that expressions can call during planning, keyed by name. */
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly planTime: Date;
-  /** Whether a variable without a value or default is an error (the default) or evaluates to an unknown value. */
+  /**
+   * How to handle a variable that has neither a value nor a default: report an error, or treat it as unknown. Defaults
+   * to "error".
+   */
   readonly unset?: "error" | "unknown";
   /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
   readonly ignoreUnsupportedBlocks?: boolean;
@@ -121,7 +124,8 @@ export function loadForEvaluation(
   // Copy the compiler's errors, because they prevent evaluation. Its warnings are reported elsewhere.
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   problems.reportAll(errors);
-  // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
+  // If compilation failed, discard the errors from the static checks below. They would repeat the compiler's more
+  // precise errors.
   const ofText = errors.length > 0 ? new DiagnosticCollector() : problems;
   const configurations = new Set(
     [...walkConfigurations(configuration)].map((called) => called.configuration),
@@ -285,9 +289,7 @@ function loadResources(
   );
 }
 
-/**
- * Returns the addresses of the resources that use `create_before_destroy`, either directly or because a dependent does.
- */
+/** Returns the addresses of the resources that set `create_before_destroy` or inherit it from a dependent resource. */
 function findCreateBeforeDestroy(
   resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
   allPredecessors: ReadonlyMap<string, ReadonlySet<string>>,

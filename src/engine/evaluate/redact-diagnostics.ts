@@ -1,6 +1,6 @@
 /**
- * @module Redacts sensitive values from provider diagnostics. The engine must do this because the provider receives
- * values without their sensitive marks.
+ * @module Redacts sensitive values from the provider's errors and warnings. The provider cannot do this itself, because
+ * its inputs do not indicate which values are sensitive.
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
@@ -15,10 +15,10 @@ import { collectStrings, findRegisteredSecrets } from "../../values/secrets/secr
 import type { Value } from "../../values/value.ts";
 
 /**
- * Returns the diagnostics with the sensitive values of an object redacted.
+ * Replaces any sensitive values in the diagnostics with "(sensitive value)".
  *
- * @param object the unmarked object that the diagnostics refer to
- * @param marks the marked paths that were removed from `object`
+ * @param object the resource or provider settings that the diagnostics are about
+ * @param marks the paths of the sensitive values in `object`
  */
 export function withoutSecrets(
   diagnostics: readonly Diagnostic[],

@@ -7,7 +7,7 @@ import { isSupportedBackend } from "../state/backend/backends.ts";
 
 /** A block that the embedded engine does not support. */
 export interface UnsupportedBlock {
-  /** The source range of the block's header. The object is shared between all calls of the same module. */
+  /** The source location of the block's header. All calls of a module share the same range object. */
   readonly range: SourceRange;
   /** A sentence that explains which feature the embedded engine lacks. */
   readonly reason: string;

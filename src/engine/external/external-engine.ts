@@ -1,8 +1,8 @@
 /**
- * @module The {@link Engine} that delegates to OpenTofu or Terraform, with Conn3x's provider attached.
+ * @module Implements {@link Engine} by running OpenTofu or Terraform with the Conn3x provider.
  *
- * Every command loads this file. The rest of this folder is imported on first use, because loading it would add a fifth to
- * the start-up time of a plan.
+ * Every command loads this file, so the rest of this folder is imported lazily. Importing it eagerly would increase the
+ * start-up time of a plan by about 20%.
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
@@ -95,7 +95,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     runConsole: (request) => runConsole(program, request),
 
     async readState(source) {
-      // All engines use the same file format, so a state file can be read without starting the program.
+      // All engines use the same state format, so a local file can be read without starting OpenTofu or Terraform.
       if (source.statePath !== undefined) return embeddedEngine.readState(source);
       const { pullState } = await import("./state/external-state.ts");
       return pullState(program);
@@ -156,7 +156,10 @@ function buildRunOptions(
   return { ...selection, ...options, mode, refresh, replace, lockTimeout, events, parallelism };
 }
 
-/** Opens the connections for a command that is delegated entirely to the external engine. */
+/**
+ * Sets up the host connections for a command that OpenTofu or Terraform handles entirely, such as `init`, and runs
+ * `work` with them.
+ */
 const delegate = <T>(
   connect: HostConnectionOpener,
   work: (connections: HostConnections) => Promise<T>,
@@ -183,8 +186,8 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
 }
 
 /**
- * Validates the `hosts` of each circuit, which OpenTofu and Terraform cannot check, and then runs their `validate`
- * command.
+ * Validates the `hosts` arguments, which OpenTofu and Terraform cannot check, and then runs `tofu validate` or
+ * `terraform validate`.
  */
 async function validate(
   program: string,

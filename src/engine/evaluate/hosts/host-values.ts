@@ -35,11 +35,11 @@ import { isMarked, isNull, type Value } from "../../../values/value.ts";
 import { createHostRanges, type HostSourceRanges } from "./host-source-ranges.ts";
 
 export interface HostValidationInput {
-  /** The circuit's `hosts` expression, as the user wrote it. */
+  /** The expression in the `hosts` argument of a `circuit` block, before the compiler rewrites it. */
   readonly hosts: Expression;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly scope: Scope;
-  /** A scope in which variables have their raw values, before type conversion discards undeclared attributes. */
+  /** A scope in which input variables have their original values, including attributes that type conversion drops. */
   readonly rawScope: Scope;
   /** The schema of the `ssh` block. */
   readonly ssh: BlockSchema;
@@ -50,7 +50,7 @@ export interface HostValidationResult {
   readonly unevaluated: readonly Diagnostic[];
   /** The errors for invalid host names and settings. */
   readonly problems: readonly Diagnostic[];
-  /** The names of the invalid settings of each host. */
+  /** The names of the settings that failed validation, such as `port`, keyed by host name. */
   readonly unusable: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
@@ -63,7 +63,7 @@ export function checkHosts({
   ssh,
 }: HostValidationInput): HostValidationResult {
   const { value, diagnostics } = evaluate(hosts, scope);
-  // The compiler only inspects the source text, so it cannot detect a value that a function marks as sensitive.
+  // The compiler only inspects the source text, so it misses a `hosts` value that becomes sensitive during evaluation.
   if (isMarked(value, "sensitive"))
     return {
       unevaluated: diagnostics,
@@ -116,7 +116,7 @@ class HostValidator {
     this.problems.push(...found);
   }
 
-  /** Combines a host's value with the source ranges of its settings. */
+  /** Attaches source locations to a host's SSH settings, so that validation errors can point to the invalid setting. */
   #withRanges(name: string, host: Value): UnvalidatedLoginValue {
     const whole = loginInputFromValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
@@ -129,7 +129,8 @@ class HostValidator {
   }
 
   /**
-   * Reports host settings, including misspelled ones, that the conversion to a variable's type would silently discard.
+   * Reports host settings that are lost because the input variable's type does not declare them. Likely misspellings of
+   * a setting are reported too.
    */
   compare(name: string, host: Value, before: Value): void {
     const [converted, given] = [knownEntries(host), knownEntries(before)];
@@ -208,8 +209,8 @@ class HostValidator {
   }
 
   /**
-   * Returns the diagnostic location of a host or of one of its settings. The location is specific to this circuit,
-   * because another circuit may define a host with the same name.
+   * Returns the source location for an error about a host or one of its settings. The host name alone is not enough,
+   * because several `hosts` arguments can define the same name.
    */
   #location(name: string, setting?: string) {
     return setting === undefined

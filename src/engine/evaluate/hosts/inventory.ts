@@ -1,5 +1,6 @@
 /**
- * @module Builds the inventory: the host names and groups of all circuits, as far as they are known before planning.
+ * @module Builds the inventory of host names and groups from every `hosts` argument in the configuration. This happens
+ * before planning, so values that depend on resources are unknown.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -12,19 +13,19 @@ import { circuitNames } from "../resources/instance-identity.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 
 /**
- * Maps each host of a circuit to its groups. The map is undefined if the hosts are unknown, and an entry is undefined
- * if that host's groups are unknown.
+ * Maps each host name in a `hosts` argument to the host's groups. The whole map is undefined if the hosts are not known
+ * yet. An entry is undefined if only that host's groups are not known yet.
  */
 export type HostGroups = ReadonlyMap<string, readonly string[] | undefined> | undefined;
 
 /**
- * The hosts and groups of all circuits. A name identifies the same host in every circuit, so a host belongs to every
- * group that any circuit assigns it to.
+ * All hosts in the configuration and their groups. If several `circuit` blocks list the same host name, their groups
+ * for that host are merged.
  */
 export class Inventory {
   readonly circuits: ReadonlyMap<string, HostGroups>;
   readonly hosts: readonly string[];
-  /** The names of the circuits whose hosts or groups are unknown. */
+  /** The names of the `circuit` blocks whose hosts or host groups cannot be determined before planning. */
   readonly incomplete: readonly string[];
   readonly #groups = new Map<string, readonly string[]>();
 
@@ -47,7 +48,7 @@ export class Inventory {
     return circuit !== undefined && this.circuits.get(circuit)?.has(host) === true;
   }
 
-  /** Returns an inventory that contains only the hosts and groups of one circuit. */
+  /** Returns a smaller inventory with only the hosts and groups that the named `circuit` block defines. */
   of(circuit: string): Inventory {
     return new Inventory(new Map([[circuit, this.circuits.get(circuit)]]));
   }
@@ -56,8 +57,8 @@ export class Inventory {
 const inventories = new WeakMap<LoadedConfiguration, Inventory>();
 
 /**
- * Returns the cached inventory of a configuration. Invalid hosts are not reported here, because host validation reports
- * them.
+ * Returns the hosts and groups of a configuration, and caches the result. Evaluation errors are ignored here because
+ * host validation reports them.
  */
 export function getInventory(loaded: LoadedConfiguration): Inventory {
   const inventory = inventories.get(loaded) ?? evaluateInventory(loaded);

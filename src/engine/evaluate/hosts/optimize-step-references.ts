@@ -1,7 +1,7 @@
 /**
- * @module Optimizes references to a step's instances on the current host. The compiler emits them as `for` expressions
- * that filter the instances of all hosts, which takes quadratic time overall. It also attaches an equivalent direct
- * lookup (the `meaning` property), which the embedded engine evaluates instead.
+ * @module Speeds up references from one step to another step on the same host. For OpenTofu, such a reference compiles
+ * to a `for` expression that scans the instances on all hosts, which is quadratic overall. The embedded engine
+ * evaluates an equivalent lookup by host name instead, which the compiler stores in the `meaning` property.
  */
 import {
   instancesOnHostRoot,
@@ -17,14 +17,17 @@ import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
 
 /**
- * Returns a copy of the body in which each compiler-generated expression is replaced by its equivalent direct lookup.
+ * Returns a copy of a block body in which references to other steps look up their instances by host name. This is
+ * faster than the generated `for` expressions, which scan all hosts.
  */
 export const withDirectLookups = (body: HclBody): HclBody => rewriteBody(body, toDirectLookups);
 
 /** Caches rewritten expressions, because module inputs and outputs are evaluated once per instance or host. */
 const rewrittenExpressions = new WeakMap<Expression, Expression>();
 
-/** Returns the expression with each compiler-generated part replaced by its equivalent direct lookup. */
+/**
+ * Replaces the generated `for` expressions that scan a step's instances on all hosts with faster lookups by host name.
+ */
 export function toDirectLookups(expression: Expression): Expression {
   const found =
     rewrittenExpressions.get(expression) ??
@@ -43,9 +46,9 @@ export const isDirectLookupRoot = (root: string): boolean =>
   root === instancesOnHostRoot || root === runOnceInstancesRoot;
 
 /**
- * Looks up a step's instances on one host, and records the dependency in `accesses`.
+ * Looks up a step's resource instances on one host, and records the dependency in `accesses`.
  *
- * @param steps the parts of the reference: the resource address, then the host name if it is known
+ * @param steps the segments of the reference: the resource address, followed by the host name if it is known
  */
 export function resolveDirectLookup(
   resources: ResourceValues,

@@ -1,4 +1,4 @@
-/** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
+/** @module Checks that a step's `run_on` expression evaluates to a host name that is defined in `hosts`. */
 import { hostsLocalName, inheritedHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
@@ -11,8 +11,8 @@ import type { LoadedResource } from "../load-configuration.ts";
 import { circuitNames } from "../resources/instance-identity.ts";
 
 /**
- * Returns errors if `run_on` cannot be evaluated or names a host that the circuit does not have. Unknown values and
- * values other than strings are not checked.
+ * Returns errors if a step's `run_on` argument fails to evaluate or names a host that is not defined in `hosts`.
+ * Unknown and non-string values are not checked.
  */
 export function checkRunOnHost(
   { resource, module }: Pick<LoadedResource, "resource" | "module">,

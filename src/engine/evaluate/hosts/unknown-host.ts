@@ -1,6 +1,5 @@
 /**
- * @module Builds the errors for names and patterns that select nothing, such as a pattern that matches no host or
- * group.
+ * @module Builds the errors for command-line filters that do not match anything, such as a misspelled host in `-limit`.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";

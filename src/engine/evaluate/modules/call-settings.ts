@@ -1,6 +1,6 @@
 /**
- * @module Applies the settings of a circuit's `module` blocks to the resources in the called modules. A module is
- * compiled independently of its callers, so these settings are added for each module instance.
+ * @module Passes the settings of a `module` block, such as `tags` and `run_once`, down to the steps inside the module.
+ * This cannot happen at compile time, because each module is compiled independently of its callers.
  */
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
@@ -28,14 +28,15 @@ export function withCallSettings(
 }
 
 /**
- * Sets the source range of each inherited SSH setting to its definition in the calling module. An invalid setting is
- * then reported once, instead of for every step that inherits it.
+ * Makes errors about an inherited SSH setting point to its definition in the calling module. An invalid setting is then
+ * reported once, instead of for every step that inherits it.
  */
 function withLoginRanges(body: HclBody, ranges: ReadonlyMap<string, SourceRange>): HclBody {
   const items = body.items.map((ssh) => {
     if (ssh.kind !== "block" || ssh.type !== "ssh") return ssh;
     const settings = ssh.body.items.map((item) => {
-      // An inherited setting can be recognised because it has the same range as the generated `ssh` block.
+      // The compiler gives inherited settings the same source position as the generated `ssh` block. Skip all other
+      // settings.
       if (item.kind !== "attribute" || item.expression.start !== ssh.start) return item;
       const { file, start, end } = ranges.get(item.name) ?? item.expression;
       return { ...item, expression: { ...item.expression, file, start, end } };

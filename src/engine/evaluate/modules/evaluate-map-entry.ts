@@ -14,13 +14,13 @@ import { toDirectLookups } from "../hosts/optimize-step-references.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 
 /**
- * Evaluates the entry that `step` selects from an expression of the form `{ for k, v in … : k => … }`.
+ * Evaluates a single entry of a map expression such as `{ for k, v in … : k => … }`, skipping the other entries.
  *
- * @param step the traversal step that follows the value's name in the reference
- * @param scopeWith creates the expression's scope, which records resource accesses in the given array
- * @param accesses receives the resource accesses of the entry
- * @returns the entry, or undefined if the caller must evaluate the whole map. That is the case if the expression has
- *   another form, the collection is marked, or evaluation produces a diagnostic.
+ * @param step the index that selects the entry, such as `["web1"]` in `var.ports["web1"]`
+ * @param scopeWith creates the evaluation scope, which records resource reads in the given array
+ * @param accesses receives the resources that the entry reads
+ * @returns the entry, or undefined if the caller must evaluate the whole map. This happens if the expression has a
+ *   different form, the collection is sensitive or ephemeral, or evaluation produces a diagnostic.
  */
 export function evaluateMapEntry(
   written: Expression,

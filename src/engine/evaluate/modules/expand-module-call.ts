@@ -15,8 +15,8 @@ import type { ModuleInstance } from "./module-instance.ts";
 /**
  * Evaluates the `count` or `for_each` of a module call. The value must not depend on any resource.
  *
- * @returns the expansion, "unknown" if the value is unknown and `unset` allows that, or undefined after reporting an
- *   error
+ * @returns the instances to create, or undefined after reporting an error. An unknown value is an error unless `unset`
+ *   is "unknown", in which case the result is "unknown".
  */
 export function expandCall(
   module: ModuleInstance,

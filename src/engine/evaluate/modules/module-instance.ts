@@ -45,8 +45,8 @@ export interface ParentModuleCall {
 /** The instances of one module call. */
 export interface ModuleCallInstances {
   /**
-   * The evaluated `count` or `for_each`. If it is `unknown`, a single placeholder without a key represents all
-   * instances.
+   * The evaluated `count` or `for_each` of the module call. If the value is not known yet, `instances` contains a
+   * single placeholder.
    */
   readonly expansion: InstanceExpansion | "unknown";
   readonly instances: ReadonlyMap<InstanceKey, ModuleInstance>;
@@ -116,7 +116,7 @@ export function createRootModule(
     }
     return { expansion, instances };
   }
-  // As in OpenTofu, relative paths start in the configuration directory, regardless of the current working directory.
+  // Use "." so that `path.module` is relative to the configuration directory, as it is in OpenTofu.
   return createInstance({ address: "", directory: ".", caller: undefined }, configuration);
 }
 
@@ -129,8 +129,8 @@ export function* moduleInstances(root: ModuleInstance): Iterable<ModuleInstance>
 }
 
 /**
- * Returns the calls that lead to a module, innermost first. Every resource in the module inherits the `depends_on` of
- * these calls.
+ * Returns the chain of `module` blocks from this module up to the root module. Every resource in the module inherits
+ * their `depends_on` arguments.
  */
 export const listCallers = ({ caller }: ModuleInstance): readonly ParentModuleCall[] =>
   caller === undefined ? [] : [caller, ...listCallers(caller.module)];

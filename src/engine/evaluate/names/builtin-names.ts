@@ -40,7 +40,7 @@ export function* rootNames(self: InstanceBindings): Iterable<string> {
 }
 
 /**
- * Resolves `ROOT.NAME` for a built-in root such as `each` or `path`, or returns an error if the reference is invalid.
+ * Resolves a built-in reference such as `each.key` or `path.module`, or returns an error if the reference is invalid.
  */
 export function resolveBuiltinName(
   root: string,

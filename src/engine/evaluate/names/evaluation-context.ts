@@ -1,4 +1,4 @@
-/** @module Defines the evaluation context that all phases of a run share. */
+/** @module Defines the data for evaluating expressions that is shared between plan and apply. */
 import type { VariableBlock } from "../../../compiler/index.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
@@ -8,7 +8,7 @@ import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 import type { VariableTypeConstraint } from "../variables/type-constraint.ts";
 
-/** The modules, variables and functions that expressions can use. They are the same in every phase of a run. */
+/** The modules, variables and functions that expressions can use during both plan and apply. */
 export interface EvaluationContext {
   readonly root: ModuleInstance;
   /** The values of the root module's variables. */
@@ -18,7 +18,8 @@ export interface EvaluationContext {
   /** The type constraints of the variables in all modules. */
   readonly constraints: ReadonlyMap<VariableBlock, VariableTypeConstraint>;
   /**
-   * Checks whether a local value, variable or output is independent of all resources. `name` includes the module path.
+   * Returns true if a local value, variable or output does not depend on any resource. `name` is the full name, such as
+   * `module.a.local.port`.
    */
   readonly isFixed: (name: string) => boolean;
   /** The resource types that the configuration uses or the provider offers. */
@@ -26,8 +27,8 @@ export interface EvaluationContext {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly workspace: string;
   /**
-   * An optional resolver that takes precedence over normal name resolution. It returns undefined for names that it does
-   * not handle.
+   * An optional hook that is tried before a reference is resolved normally. It returns undefined to fall back to normal
+   * resolution.
    */
   readonly elsewhere?: (
     root: string,
@@ -43,8 +44,8 @@ export interface CachedValue {
   readonly value: Value;
   readonly accesses: readonly ResourceAccess[];
   /**
-   * A stamp for cache invalidation: the sum of the version counters of the resources that were read. Only partly
-   * unknown values have one, because only they can change.
+   * Detects a stale cache entry. It is the sum of the version counters of the resources that the value depends on. It
+   * is set only if the value is partly unknown, because fully known values never change.
    */
   readonly version?: number;
 }

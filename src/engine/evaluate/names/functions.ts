@@ -10,7 +10,7 @@ import { createFunctionTable } from "../../../lang/eval/functions/function-table
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 
-/** The times that time-dependent functions return. */
+/** The clock readings for the `plantimestamp()` and `timestamp()` functions. */
 export interface TimeFunctionClock {
   readonly planTime: Date;
   /**
@@ -36,8 +36,8 @@ export const createFunctions = (
   });
 
 /**
- * Wraps a provider function and memoizes it. Otherwise a call in a step would re-read all inventory files once per
- * host.
+ * Wraps a provider function so that its results are cached by argument. Without the cache, a step that calls an
+ * inventory function would re-read the inventory files for every host.
  */
 function wrapProviderFunction(providerFunction: ProviderFunction, directory: string): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();

@@ -7,11 +7,11 @@ export interface InstanceBindings {
   readonly each?: { readonly key: Value; readonly value: Value };
   /** The numeric value of `count.index`. */
   readonly count?: Value;
-  /** The instance's object, which postconditions refer to as `self`. */
+  /** The attributes of the resource instance, which postconditions access through `self`. */
   readonly object?: Value;
 }
 
-/** Placeholder bindings for a block whose instances are not known yet. */
+/** Unknown values for `each` and `count`, used while a block's `for_each` or `count` is not known yet. */
 export const unknownBindings: InstanceBindings = {
   each: { key: unknownValue(stringType), value: unknownValue(dynamicType) },
   count: unknownValue(numberType),

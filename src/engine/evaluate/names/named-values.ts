@@ -1,7 +1,7 @@
 /**
- * @module Evaluates and caches named values: local values, module variables and module outputs. Each is evaluated once
- * per phase, or once per run if it depends on no resource. A partly unknown value is evaluated again when more
- * instances are known, because a rollout creates the instances of a resource batch by batch.
+ * @module Evaluates and caches local values, module variables and module outputs. Each is evaluated once for the plan
+ * and once for the apply, or only once if it does not depend on any resource. A partly unknown value is re-evaluated as
+ * more instances become known, because a rolling update applies a resource to one batch of hosts at a time.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -21,11 +21,11 @@ export interface NamedValueResolver {
   scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
   /**
-   * Returns a named value from the cache, or computes and caches it.
+   * Returns a local value, variable or output from the cache, computing it first if necessary.
    *
-   * @param accesses receives the resource accesses of the value, even if the value comes from the cache
-   * @param find computes the value. Its arguments are the array that records its accesses and the cache that will store
-   *   it.
+   * @param accesses receives the resources that the value depends on, even on a cache hit
+   * @param find computes the value. It is passed an array for recording resource reads, and the cache that will store
+   *   the result.
    */
   named(
     name: string,
@@ -36,7 +36,7 @@ export interface NamedValueResolver {
   isFound(name: string): boolean;
 }
 
-/** Creates a value resolver with an empty cache for the current phase. */
+/** Creates a resolver for locals, module variables and module outputs. Its cache lasts for one plan or one apply. */
 export function createValueResolver(
   { evalContext, ...rest }: Pick<NamedValueResolver, "evalContext" | "scope" | "report">,
   resources: ResourceValues,

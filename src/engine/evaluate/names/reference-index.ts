@@ -23,7 +23,7 @@ import { instanceKeyFromStep } from "./traversal.ts";
 
 /** Looks up the resources that expressions, locals, variables and outputs depend on. */
 export interface ResourceDependencyLookup {
-  /** Checks whether a local, variable or output has no direct or indirect dependency on a resource. */
+  /** Returns true if a local, variable or output does not depend on any resource, even indirectly. */
   isFixed(name: string): boolean;
   /** Returns the addresses of the resources that the given expressions in a module depend on. */
   resourcesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
@@ -37,7 +37,8 @@ export interface ResourceDependencyLookup {
 }
 
 /**
- * Returns the qualified name of a named value, such as `local.a`, `module.b["x"].var.c` or `module.b["x"].output.d`.
+ * Returns the full name of a local, variable or output, such as `local.a`, `module.b["x"].var.c` or
+ * `module.b["x"].output.d`.
  */
 export const qualifiedValueName = (
   module: ModuleInstance,
@@ -45,7 +46,10 @@ export const qualifiedValueName = (
   name: string,
 ): string => inModule(module.address, `${kind}.${name}`);
 
-/** Builds the reference index for all module instances, and reports a dependency cycle between named values. */
+/**
+ * Computes the resources that each local, variable and output depends on, in all module instances. Reports an error if
+ * these values form a dependency cycle.
+ */
 export function buildReferenceIndex(
   root: ModuleInstance,
   problems: DiagnosticCollector,
@@ -81,8 +85,8 @@ export function buildReferenceIndex(
       return resolveDependsOn(module, call.dependsOn, [...passed, name]);
     });
   for (const module of moduleInstances(root)) {
-    // A module call inside a circuit implicitly depends on the preceding steps. That delays only the module's steps,
-    // not the evaluation of its variables, locals and outputs.
+    // A `module` block in a sequence of steps implicitly depends on the steps before it. Ignore that dependency here,
+    // because it applies only to the module's own steps and not to its variables, locals and outputs.
     const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? resolveDependsOn(from, call.dependsOn) : [],
     );
@@ -110,7 +114,7 @@ export function buildReferenceIndex(
   };
 }
 
-/** Maps the qualified name of each value to the addresses of the resources that it depends on. */
+/** Maps the full name of each local, variable and output to the addresses of the resources that it depends on. */
 type DependenciesByValueName = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
@@ -145,8 +149,8 @@ const createResourceFinder =
   };
 
 /**
- * Returns the graph node name for a variable's validation rules. They need a separate node because they may refer to
- * the variable itself.
+ * Returns the name of the dependency graph node for a variable's `validation` blocks. They need their own node because
+ * they refer to the variable, which would otherwise look like a cycle.
  */
 const validationNodeName = (variable: string): string => `conditions of ${variable}`;
 

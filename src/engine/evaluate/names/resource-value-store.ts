@@ -1,6 +1,6 @@
 /**
- * @module Stores the resource values that expressions see in one phase: the planned objects during planning, and the
- * actual objects during apply.
+ * @module Stores the resource attributes that expressions can read: planned values during planning, and actual values
+ * during apply.
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { type PackedValue, unpack } from "../../../values/packed-value.ts";
@@ -13,12 +13,12 @@ import type { ResourceValues } from "../resources/resource-values.ts";
 interface ResourceValueEntry {
   readonly expansion: InstanceExpansion;
   readonly keys: ReadonlySet<InstanceKey>;
-  /** The unknown placeholder for instances that have no value yet. */
+  /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
   readonly instances: Map<InstanceKey, PackedValue>;
   /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
-  /** A lazily built index of the step's instances, keyed by host name and then by the key of the user's `for_each`. */
+  /** The step's instances, keyed by host name and then by `for_each` key. The index is built on first use. */
   onHosts: ReadonlyMap<string, Value> | undefined;
 }
 

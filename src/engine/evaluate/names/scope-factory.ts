@@ -1,6 +1,6 @@
 /**
- * @module Creates the scopes in which expressions are evaluated. A scope resolves variables, local values, module
- * outputs, paths, `each`, `count`, and the resources that are known in the current phase.
+ * @module Creates the scopes in which expressions are evaluated. A scope resolves references to variables, locals,
+ * module outputs, resources, `path`, `each` and `count`.
  */
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -38,9 +38,9 @@ export interface ScopeFactory {
 }
 
 /**
- * Creates the scope factory for one phase.
+ * Creates a factory for the scopes that resolve references in expressions during one plan or one apply.
  *
- * @param report receives the diagnostics of local values, module variables and module outputs, once per value
+ * @param report receives the diagnostics from evaluating local values, module variables and module outputs
  */
 export function createScopeFactory(
   evalContext: EvaluationContext,

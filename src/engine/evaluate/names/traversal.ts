@@ -7,7 +7,7 @@ import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 
-/** One step of a traversal: either an attribute name or an index expression. */
+/** One segment of a reference such as `network[0].name`: either an attribute name or an index expression. */
 export type TraversalStep = { readonly name: string } | { readonly key: Expression };
 
 export interface Traversal {
@@ -15,7 +15,10 @@ export interface Traversal {
   readonly steps: readonly TraversalStep[];
 }
 
-/** Converts an expression to a traversal, or returns undefined if it is any other kind of expression. */
+/**
+ * Splits a reference such as `network[0].name` into its root name and segments. Returns undefined for other
+ * expressions.
+ */
 export function toTraversal(expression: Expression): Traversal | undefined {
   const steps: TraversalStep[] = [];
   let at = expression;
@@ -48,7 +51,10 @@ export function literalPath(expression: Expression): Path | undefined {
   return steps && [{ attribute: traversal.root }, ...steps];
 }
 
-/** Converts traversal steps to a path, or returns undefined if an index is not a literal. */
+/**
+ * Converts the segments of a reference, such as `[0].name`, to an attribute path. Returns undefined if an index is not
+ * a literal.
+ */
 export function literalSteps(steps: readonly TraversalStep[]): Path | undefined {
   const path = steps.map(literalStep);
   return path.every((step) => step !== undefined) ? path : undefined;

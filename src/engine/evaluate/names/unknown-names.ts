@@ -1,6 +1,6 @@
 /**
- * @module Resolves a name to an unknown value if it refers to an object that the embedded engine does not support, or
- * to a declaration that the compiler has already reported as invalid.
+ * @module Treats a reference as unknown if its target is unsupported by the embedded engine or failed to compile. This
+ * avoids misleading follow-up errors.
  */
 
 import {
@@ -16,8 +16,8 @@ import { dynamicType } from "../../../values/type.ts";
 import { unknownValue } from "../../../values/value.ts";
 
 /**
- * Creates a resolver that returns an unknown value for unsupported and invalid names in a module. The resolver returns
- * undefined for all other names.
+ * Creates a function that resolves references to unsupported or invalid blocks as unknown values. It returns undefined
+ * for all other references, so that they are resolved normally.
  */
 export function createUnknownNameResolver(
   configuration: Configuration,
@@ -48,7 +48,8 @@ export function createUnknownNameResolver(
 const builtinRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", "terraform", "tofu"]);
 
 /**
- * Creates a predicate that checks whether a name may belong to a declaration that the compiler could not fully parse.
+ * Returns a function that checks whether an unresolved reference might point to a block that the compiler skipped
+ * because of an error.
  */
 function createLostNameCheck(
   { variables, locals, modules, resources }: Configuration,

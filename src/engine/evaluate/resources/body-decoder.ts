@@ -31,16 +31,16 @@ import {
   type StaticOrDynamicBlock,
 } from "./repeated-blocks.ts";
 
-/** Whether a decoded object is stored in the state or only used during the run. */
+/** Whether a block's values are saved in the state ("stored") or only needed while the command runs ("used"). */
 export type ObjectPersistence = "stored" | "used";
 
-/** Evaluates one configuration body to an object, in any number of scopes. */
+/** Evaluates the body of an HCL block to an object. One decoder is reused for all instances of the block. */
 export interface BlockBodyDecoder {
   /** The structural errors in the body, which do not depend on the values of its expressions. */
   readonly problems: readonly Diagnostic[];
   /** All expressions that are evaluated when the body is decoded. */
   readonly expressions: readonly Expression[];
-  /** The decoders of the non-repeatable nested blocks in the body, by block type. */
+  /** The decoders for nested blocks that may appear only once, such as `ssh`, keyed by block type. */
   readonly blocks: ReadonlyMap<string, BlockBodyDecoder>;
   /**
    * Evaluates the body to an object. Unset attributes and absent blocks are null, and values that fail to evaluate are
@@ -100,8 +100,8 @@ export function createBodyDecoder(
     else readers.push([name, decoder === undefined ? () => absent : decoder.decode]);
   }
   const inner = [...blocks.values(), ...[...repeated.values()].flat()];
-  // Share one type object across all instances to save memory. This is impossible if the schema has a dynamically typed
-  // attribute.
+  // Share one type object across all instances to save memory. If an attribute accepts any type, the type can differ
+  // between instances and cannot be shared.
   const type = hasDynamicType(schema) ? undefined : schemaType(schema);
   return {
     problems: [...problems, ...inner.flatMap((decoder) => decoder.problems)],
@@ -125,7 +125,7 @@ const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
 interface AttributeDecodeContext {
   readonly owner: SourceRange;
   readonly usage: ObjectPersistence;
-  /** Receives the structural errors, which do not depend on the attribute's value. */
+  /** Collects the errors that can be found without evaluation, such as a missing required argument. */
   readonly problems: Diagnostic[];
 }
 

@@ -33,8 +33,8 @@ export type InstanceExpansion =
       /** The value of `each.value` for each instance key, sorted by key. */
       readonly entries: ReadonlyMap<string, Value>;
       /**
-       * Describes the entries of a step or handler. `hosts` means one entry per host. `pairs` means one
-       * `{ host, key, value }` entry for each combination of host and `for_each` element.
+       * How the instances of a step or handler are keyed. With `hosts`, there is one instance per host. With `pairs`,
+       * the step also sets `for_each`, so there is one instance per host and `for_each` element.
        */
       readonly of?: "hosts" | "pairs";
     };
@@ -73,7 +73,7 @@ export function getHostKey(expansion: InstanceExpansion, key: InstanceKey): Step
   return name === undefined || own === undefined ? undefined : { host: name, own };
 }
 
-/** Converts a value to a string. A host name or key can be a number if it was derived from a list index. */
+/** Converts a host name or `for_each` key to a string. Either one can be a number if it came from a list index. */
 function toKeyString(value: Value | undefined): string | undefined {
   if (value === undefined) return undefined;
   const converted = convert(value, stringType);
@@ -256,8 +256,8 @@ function expandSet(elements: readonly Value[], range: Expression): InstanceExpan
 }
 
 /**
- * Returns the argument name to use in errors. The `for_each` of a compiled step is generated from the circuit's
- * `hosts`, which is the name that the user wrote.
+ * Returns the argument name to show in an error. If the compiler generated the `for_each` from a `hosts` argument, the
+ * error mentions `hosts`, because that is the name in the user's file.
  */
 const forEachArgumentName = (range: Expression): string => (isHostsExpression(range) ? "hosts" : "for_each");
 
@@ -275,7 +275,7 @@ const expansionError = (
   ],
 });
 
-/** Checks whether a `for_each` expression was generated from a circuit's `hosts` instead of written by the user. */
+/** Checks whether the compiler generated this `for_each` expression from a `hosts` argument. */
 const isHostsExpression = (forEach: Expression): boolean =>
   forEach.kind === "attributeAccess" && isHostsLocalName(forEach.name);
 

@@ -1,4 +1,6 @@
-/** @module Determines the circuit, the step or handler, and the host that a resource instance belongs to. */
+/**
+ * @module Maps a compiled resource instance back to its host, its step or handler, and the enclosing `circuit` block.
+ */
 
 import type { Resource } from "../../../compiler/index.ts";
 import { type InstanceKey, inModule, instanceAddress, withKey } from "../../../values/address.ts";
@@ -12,15 +14,15 @@ import {
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { getHostKey, type InstanceExpansion } from "./instance-expansion.ts";
 
-/** Identifies a resource instance by its address, circuit, step or handler name, and host. */
+/** Identifies a resource instance by its address and host, and by the step or handler that it was compiled from. */
 export interface InstanceIdentity extends EventSubject {
   readonly role: "step" | "handler" | undefined;
-  /** The instance's key in the step's own `for_each`. It is absent if the step has no `for_each`. */
+  /** The value of `each.key` for this instance, if the user set `for_each` on the step. */
   readonly ownKey?: string;
 }
 
 /**
- * Returns the circuit, step or handler name, and host of a resource instance.
+ * Returns the host of a resource instance and the step or handler that the instance was compiled from.
  *
  * @param resource the configured resource, or undefined if it exists only in the state
  * @param address the address of the resource, without an instance key
@@ -44,13 +46,16 @@ export function getInstanceSubject(
   };
 }
 
-/** A module instance, or only its address if it comes from a state or from another engine's plan. */
+/**
+ * A module instance. Only its address is available if it was read from a state file or from an OpenTofu or Terraform
+ * plan.
+ */
 type ModuleInstanceOrAddress = ModuleInstance | string;
 
 const moduleAddress = (module: ModuleInstanceOrAddress): string =>
   typeof module === "string" ? module : module.address;
 
-/** Returns a copy of the resource with the module path added to its address, circuit name and step name. */
+/** Returns a copy of the resource whose address and display names are prefixed with the module path. */
 export function qualifyResource(resource: Resource, module: ModuleInstanceOrAddress): Resource {
   if (moduleAddress(module) === "") return resource;
   const { address, origin } = resource;
@@ -62,8 +67,9 @@ export function qualifyResource(resource: Resource, module: ModuleInstanceOrAddr
 }
 
 /**
- * Returns the full name of a step or handler. Inside a module, the name is prefixed with the module calls, as in
- * `nginx/site` or `site["blog"]/root`, and the circuit is the outermost caller.
+ * Returns the full name of a step or handler. In a module, the name is prefixed with the names of the `module` blocks,
+ * as in `nginx/site` or `site["blog"]/root`. The step then belongs to the outermost `circuit` block that calls the
+ * module.
  */
 function qualifyMember(name: StepOrHandlerName, module: ModuleInstanceOrAddress): StepOrHandlerName {
   if (typeof module === "string") return qualifyByModuleAddress(name, module);
@@ -77,7 +83,7 @@ function qualifyMember(name: StepOrHandlerName, module: ModuleInstanceOrAddress)
   );
 }
 
-/** Returns both names of a circuit: with its module path and without it. */
+/** Returns the full and short names of a `circuit` block, such as `module.a.web` and `web`. */
 export const circuitNames = (circuit: string): readonly [string, string] => [
   circuit,
   circuit.slice(circuit.lastIndexOf(".") + 1),

@@ -19,13 +19,17 @@ export interface Lifecycle {
    * The value of `create_before_destroy` in this block. A resource can also inherit the behaviour from its dependents.
    */
   readonly createBeforeDestroy: boolean;
-  /** The attribute paths for which the stored value is used instead of the configured value. */
+  /**
+   * The attributes listed in `ignore_changes`. They keep their values from the state even if the configuration differs.
+   */
   readonly ignoreChanges: readonly Path[] | "all";
   /** The references that force a replacement of each instance when they change. */
   readonly replaceTriggeredBy: readonly ReplaceTrigger[];
   /** The conditions that must be true before an instance is planned or applied. */
   readonly preconditions: readonly CustomCondition[];
-  /** The conditions that must be true for the resulting object, which they refer to as `self`. */
+  /**
+   * The conditions that are checked after an instance is planned or applied. They access the instance through `self`.
+   */
   readonly postconditions: readonly CustomCondition[];
 }
 

@@ -44,7 +44,7 @@ export function configureProvider(
   if (report(provider.validateProviderConfig(config))) report(provider.configure(config));
 }
 
-/** Adds the source range of the relevant provider setting to each diagnostic that has no range. */
+/** Points each diagnostic that lacks a source location at the relevant argument in the `provider` block. */
 const addSettingRanges = (
   diagnostics: readonly Diagnostic[],
   block: Block | undefined,
@@ -64,7 +64,8 @@ function evaluateProviderBlock(
   const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
   const decoder = createBodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
   problems.reportAll(decoder.problems);
-  // Local values that depend on resources are still unknown here, so they are cached in a temporary scope factory.
+  // Use a separate cache for this evaluation. Locals that depend on resources are still unknown, and the plan must not
+  // reuse those results.
   const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
   const config = decoder.decode(scopes.scope({}), (problem) => problems.report(problem));
   registerSensitiveSettings(markedStrings(config));

@@ -36,7 +36,10 @@ export type BlockDecoderFactory = (
 export interface StaticOrDynamicBlock extends Pick<NestedBlockDecoder, "problems" | "expressions"> {
   /** The block type. For a `dynamic` block, this is the type that it generates. */
   readonly type: string;
-  /** Returns the objects to add to the list. `values` is undefined while their number is unknown. */
+  /**
+   * Evaluates the block to a list of objects. `values` is undefined if the `for_each` of a `dynamic` block is unknown
+   * or invalid.
+   */
   elements(
     scope: Scope,
     report: DiagnosticCallback,
@@ -70,7 +73,7 @@ export function createBlockPart(
   };
 }
 
-/** Creates a reader that combines all blocks of one type into a list. */
+/** Returns a function that evaluates all nested blocks of one type and combines them into a list. */
 export function createRepeatedReader(
   block: BlockSchema,
   parts: readonly StaticOrDynamicBlock[],

@@ -15,7 +15,10 @@ export interface ReplaceTrigger {
   readonly resource: string;
   /** The instance key expression, or undefined if the reference covers the whole resource. */
   readonly key: Expression | undefined;
-  /** The path of the watched attribute. If it is empty, any update or replacement of the instance is a trigger. */
+  /**
+   * The path of the referenced attribute. If it is empty, any update or replacement of the referenced instance triggers
+   * the replacement.
+   */
   readonly path: Path;
   readonly expression: Expression;
 }
@@ -62,7 +65,7 @@ function readTrigger(expression: Expression, addresses: ReadonlySet<string>): Re
     : { resource, key, path, expression };
 }
 
-/** The root names that never refer to a managed resource. */
+/** The reference prefixes that never refer to a managed resource, such as `var` in `var.region`. */
 const nonResourceRoots = new Set([
   "each",
   "count",

@@ -1,4 +1,4 @@
-/** @module Finds the resources that a resource refers to, and classifies the references by purpose. */
+/** @module Finds the dependencies of a resource: the resources that it reads, waits for or is notified by. */
 import { collectBodyExpressions, type Resource } from "../../../compiler/index.ts";
 import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { inModule } from "../../../values/address.ts";
@@ -7,7 +7,7 @@ import type { ResourceDependencyLookup } from "../names/reference-index.ts";
 import type { BlockBodyDecoder } from "./body-decoder.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 
-/** The addresses of the resources that one resource refers to, grouped by purpose. */
+/** The addresses of the resources that one resource depends on, grouped by the type of dependency. */
 export interface ResourceReferences {
   /** All resources that the expressions refer to, directly or through locals, variables and outputs. */
   readonly references: readonly string[];
@@ -48,8 +48,8 @@ export function findResourceReferences(
 }
 
 /**
- * The parts of a handler's body. The compiler generates `triggers` and `when` from `notify` (rule C7), and the user writes
- * the rest.
+ * The parts of a compiled handler. The compiler generates the `triggers` and `when` arguments from the steps that
+ * notify the handler (rule C7). `written` stands for everything that the user wrote.
  */
 type HandlerBodySection = "triggers" | "when" | "written";
 

@@ -3,33 +3,36 @@ import type { InstanceKey } from "../../../values/address.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
-/** A record that an expression read a resource or one of its instances. */
+/** Records that an expression referenced a resource or one of its instances, for dependency tracking. */
 export interface ResourceAccess {
   /** The address of the resource. */
   readonly resource: string;
   /** Whether the expression read all instances or only the instance identified by `key`. */
   readonly of: "all" | "one";
   readonly key: InstanceKey;
-  /** If `of` is `all`, narrows the read to the instances on this host. */
+  /** Limits the dependency to the instances on this host. It applies only if `of` is "all". */
   readonly host?: string;
 }
 
-/** Provides the resource values of one phase to expressions. */
+/** Gives expressions access to resource attributes during a plan or an apply. */
 export interface ResourceValues {
-  /** Returns how the resource's instances are keyed, or `unknown` if the resource has not been expanded yet. */
+  /**
+   * Returns whether the resource uses `count`, `for_each` or neither. The result is "unknown" until its instances are
+   * determined.
+   */
   shape(address: string): "single" | "count" | "each" | "unknown";
   /** Returns the value of one instance, or undefined if the instance does not exist. */
   instance(address: string, key: InstanceKey): Value | undefined;
   /** Returns the whole resource: an object for `for_each`, a tuple for `count`, or otherwise the single instance. */
   whole(address: string): Value;
   /**
-   * Returns a step's instances on one host, keyed by the step's own `for_each` key. `host` is undefined if it is not
-   * known yet.
+   * Returns the instances of a `for_each` step on one host, keyed by `each.key`. The result is unknown if `host` is
+   * undefined.
    */
   onHost(address: string, host: string | undefined): Value;
-  /** Returns all instances of a step that runs on a single host, keyed by the step's own `for_each` key. */
+  /** Returns the instances of a step that sets both `run_once` and `for_each`, keyed by `each.key`. */
   byOwnKey(address: string): Value;
-  /** Returns a counter that increases whenever another instance of the resource receives a value. */
+  /** Returns the number of instances that have a value so far. Caches compare this number to detect stale entries. */
   version(address: string): number;
 }
 

@@ -5,8 +5,8 @@ import type { Path } from "../../../values/path.ts";
 import { findSubexpression } from "../variables/input-value.ts";
 
 /**
- * Returns the source range of the value at a path, or of the closest enclosing expression or block. Returns undefined
- * if the top-level setting is not in the body.
+ * Returns the source location of the setting at an attribute path, such as `ssh.port`. Falls back to the closest
+ * enclosing expression or block. Returns undefined if the first name in the path is not set in the body.
  */
 export function settingRange(body: HclBody, path: Path | undefined): SourceRange | undefined {
   const [step, ...rest] = path ?? [];
@@ -49,8 +49,8 @@ function findDynamicCollection(body: HclBody, type: string): Expression | undefi
 }
 
 /**
- * Finds the subexpression at an attribute path, for error locations. Inside `try(a, b)`, the argument that succeeded is
- * not known, so the search descends only if exactly one argument contains the path.
+ * Finds the part of an expression that an error about `path` should point to. For `try(a, b)`, it is unclear which
+ * argument was used, so the whole call is returned unless exactly one argument contains the path.
  */
 function findInCollection(list: Expression, path: Path): Expression {
   if (list.kind !== "call" || list.name !== "try") return findSubexpression(list, path);

@@ -1,6 +1,6 @@
 /**
- * @module Rejects ephemeral values that would be stored or would determine instance keys. OpenTofu and Terraform reject
- * them in the same places.
+ * @module Rejects ephemeral values in places where they would end up in the state or plan, including instance keys.
+ * OpenTofu and Terraform have the same restrictions.
  */
 import type { Configuration, OutputBlock } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";

@@ -21,7 +21,10 @@ export interface EvaluatedVariableInput {
   readonly value: Value;
   /** The origin of the value as shown in messages, such as `-var`, `module "web"` or `prod.tfvars line 3`. */
   readonly source: string;
-  /** Returns the closest source range for a part of the value. It is absent if no source text may be shown. */
+  /**
+   * Returns the source location of a nested part of the value, for error messages. It is omitted if the value is secret
+   * or was not set in a file.
+   */
   readonly rangeOf?: (path: Path) => SourceRange | undefined;
 }
 
@@ -101,7 +104,10 @@ const invalidSecretError = ({ name, range, sensitive }: VariableBlock, location:
     { range },
   );
 
-/** Translates the range of a diagnostic from the parsed value to its position in the variable file. */
+/**
+ * Adjusts a diagnostic's location to point into the `.tfvars` file. Each value is parsed separately, so the original
+ * location is relative to the start of the value.
+ */
 function relocateDiagnostic(
   diagnostic: Diagnostic,
   file: SourceFile,
@@ -112,8 +118,8 @@ function relocateDiagnostic(
 }
 
 /**
- * Translates a range within a non-secret value to a range in the variable file. In a JSON file the source differs from
- * the parsed text, so the range covers the whole value.
+ * Converts a location within a variable's value to a location in the `.tfvars` file. For a JSON file, the offsets do
+ * not match the parsed text, so the location of the whole value is returned.
  */
 function toFileRange(
   part: SourceRange,
@@ -156,7 +162,9 @@ export interface VariableInput {
   readonly form?: "raw" | "expression" | "broken";
   /** The origin of the value as shown in messages, such as `-var`, `TF_VAR_workers` or a file name. */
   readonly source: string;
-  /** The range of the value in a variable file. In an HCL file, this range contains exactly `text`. */
+  /**
+   * The location of the value in a `.tfvars` file. Unless the file is JSON, the source at this location equals `text`.
+   */
   readonly range?: SourceRange;
 }
 

@@ -22,7 +22,7 @@ import { checkVariable, prepareModuleInput } from "./variables.ts";
 /**
  * Resolves `var.NAME` in a module.
  *
- * @param step the traversal step that follows the variable name, which may select a single map entry
+ * @param step the index or attribute after the variable name, such as `["web1"]` in `var.ports["web1"]`
  */
 export function resolveVariable(
   resolver: NamedValueResolver,
@@ -42,7 +42,7 @@ export function resolveVariable(
   if (entry !== undefined) return { value: entry, consumed: 2 };
   const value = resolver.named(location, accesses, (own, cache) =>
     evaluateModuleVariable(resolver, variable, module, own, (value) =>
-      // The accesses are copied because the variable's validation rules append to the same array.
+      // Copy the list of resource reads, because evaluating the variable's validation rules appends to it.
       cache.set(location, { value, accesses: [...own] }),
     ),
   );

@@ -32,7 +32,7 @@ export interface VariableEvaluationOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   /** The type constraints, which must include one for every declared variable. */
   readonly constraints: ReadonlyMap<VariableBlock, VariableTypeConstraint>;
-  /** Whether a variable without a value or default is an error or evaluates to an unknown value. */
+  /** How to handle a variable that has neither a value nor a default: report an error, or treat it as unknown. */
   readonly unset: "error" | "unknown";
   /** Receives the raw value of each variable, before type conversion. */
   readonly rawVariables?: Map<string, Value>;
@@ -46,11 +46,11 @@ export const readVariableConstraint = (
 
 /**
  * Determines the values of the root module's variables. Validation rules run later, because they may refer to other
- * objects.
+ * variables, locals or resources.
  *
  * @param inputs the variable inputs, in order of increasing precedence
- * @returns a value for every declared variable. Invalid values are unknown, and sensitive and ephemeral values are
- *   marked.
+ * @returns a value for every declared variable, marked as sensitive or ephemeral if it is declared that way. An invalid
+ *   value is replaced by an unknown value.
  */
 export function loadVariables(
   declared: ReadonlyMap<string, VariableBlock>,
@@ -74,8 +74,9 @@ export function loadVariables(
 }
 
 /**
- * Returns the value of a child module's variable: the caller's argument or the default, converted to the declared type.
- * Invalid values are unknown, and sensitive and ephemeral values are marked.
+ * Returns the value of a child module's variable, which is the caller's argument or the default, converted to the
+ * declared type. The result is marked as sensitive or ephemeral if the variable is declared that way, and is unknown
+ * after an error.
  */
 export function prepareModuleInput(
   variable: VariableBlock,
@@ -106,8 +107,8 @@ const applyVariableMarks = (value: Value, { sensitive, ephemeral }: VariableBloc
   ]);
 
 /**
- * Reports a value for an undeclared variable. `TF_VAR_` values are ignored because they may be intended for other
- * configurations.
+ * Reports that a value was supplied for an undeclared variable. `TF_VAR_` environment variables are ignored because
+ * they may be intended for other configurations.
  */
 function reportUndeclared(
   input: VariableInput,

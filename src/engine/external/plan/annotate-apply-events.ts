@@ -1,6 +1,6 @@
 /**
- * @module Adds details to apply events that an external engine cannot report: which deletions leave their object on the
- * host, and which handlers run.
+ * @module Adds details that OpenTofu and Terraform do not report to the progress events of an apply: whether a handler
+ * runs, and whether a delete only removes the resource from the state.
  */
 
 import { unmarkDeep } from "../../../values/marks.ts";
@@ -13,7 +13,8 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { isConn3xType } from "./instance-identities.ts";
 
 /**
- * Wraps an event sink so that apply events include the `kept` and `runs` fields.
+ * Wraps an event listener to add two fields to apply events. `kept` indicates that a delete leaves the object on the
+ * host, and `runs` indicates whether a handler or command is executed.
  *
  * @param plan the plan that is being applied
  */
@@ -45,8 +46,8 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
 }
 
 /**
- * Returns the `runs` field of an apply event, which indicates whether a handler or command is executed. Returns
- * undefined if the event's action already makes that clear.
+ * Determines whether a handler or command actually runs, for the `runs` field of an apply event. Returns undefined if
+ * the field is not needed.
  */
 function resolveRunsField(
   event: Event,

@@ -1,6 +1,6 @@
 /**
- * @module Converts an external engine's JSON plan to a Conn3x plan with the same instances and actions. The reason for
- * each change comes from the attached provider if it recorded one, and otherwise from the engine.
+ * @module Converts an OpenTofu or Terraform JSON plan to a Conn3x plan with the same instances and actions. The reason
+ * for each change comes from the Conn3x provider if it recorded one, and otherwise from the JSON plan.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
@@ -119,7 +119,10 @@ interface ChangeConversionContext extends PlanConversionInput {
   readonly remainingHosts: ReadonlySet<string>;
 }
 
-/** Returns the resource and host pairs that still have an instance after the apply, as `RESOURCE HOST` strings. */
+/**
+ * Lists the hosts on which each resource will still have an instance after the apply. Each entry is a resource address
+ * and a host name, separated by a space.
+ */
 function findRemainingHosts(
   resources: readonly Json[],
   subjects: InstanceIdentityResolver,
@@ -193,8 +196,8 @@ function buildPlannedChange(
 }
 
 /**
- * Determines why a stored object is missing. Either its host is now configured with a different address, or the object
- * was removed from the host. Returns undefined if the object is not missing.
+ * Determines why the refresh did not find a resource that is in the state. Either the host's address has changed in the
+ * configuration, or the object was deleted from the host. Returns undefined if the refresh found it.
  */
 function explainMissingObject(
   gone: Json | undefined,
@@ -210,8 +213,8 @@ function explainMissingObject(
 }
 
 /**
- * Masks sensitive values in the edits and drift that the plan displays for a change. The provider records these values
- * without sensitivity marks, so the marks are taken from the engine's plan.
+ * Hides sensitive values in the attribute diffs of a planned change. The provider cannot identify sensitive values, so
+ * that information is taken from the OpenTofu or Terraform plan.
  */
 function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Decision {
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
@@ -250,7 +253,7 @@ function buildDriftChange(json: Json, source: PlanConversionInput): PlannedChang
   };
 }
 
-/** Returns a no-op change for every stored instance in which the refresh found no drift. */
+/** Returns a no-op change for every instance in the state that has not drifted. */
 function buildUnchangedInstances(
   json: Json,
   drifted: readonly Json[],
@@ -361,10 +364,10 @@ function sortChanges(
 }
 
 /**
- * Orders the resources by the configuration in a JSON plan, which includes the modules that the engine downloaded.
+ * Derives the resource order from the `configuration` section of a JSON plan, which also covers remote modules.
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  *
- * @returns addresses without module keys, each after its `depends_on`; the resources of a module stay together
+ * @returns the resource addresses without module instance keys, sorted by `depends_on` and grouped by module
  */
 const readResourceOrder = (plan: Json): readonly string[] =>
   orderModuleResources(objectAt(objectAt(plan, "configuration"), "root_module"));

@@ -1,6 +1,6 @@
 /**
- * @module Explains a planned change by combining the attached provider's decision with details from the external
- * engine's plan.
+ * @module Determines the reason to display for each planned change, using information from the Conn3x provider and from
+ * the OpenTofu or Terraform plan.
  */
 
 import type { Decision, InstancePlanAction, Reason } from "../../../revision/plan-decision.ts";
@@ -18,7 +18,9 @@ export type PlannedAction = InstancePlanAction;
 export interface ExternalResourceChange {
   readonly type: string;
   readonly action: PlannedAction;
-  /** The prior object with its sensitivity marks. It is null for a creation. */
+  /**
+   * The attributes before the change, with sensitive values marked. The value is null if the resource is being created.
+   */
   readonly before: Value;
   readonly after: Value;
   /** The engine's `action_reason`, such as `replace_because_tainted`. */
@@ -26,7 +28,7 @@ export interface ExternalResourceChange {
   readonly replacePaths: readonly (readonly Json[])[];
 }
 
-/** The information about the run that is needed to explain a change. */
+/** The additional information that is needed to determine why a resource change was planned. */
 export interface ChangeExplanationContext {
   readonly log: ProviderSideChannel;
   /** Whether the plan was created in destroy mode. */
@@ -34,8 +36,8 @@ export interface ChangeExplanationContext {
   /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
   readonly gone: Reason | undefined;
   /**
-   * Returns the reason for deleting an instance whose resource block still exists, for example because its host was
-   * removed.
+   * Returns the reason for deleting an instance whose resource block still exists, for example that the host was
+   * removed from `hosts`.
    */
   readonly removalReason: () => Reason;
 }
@@ -50,8 +52,8 @@ export function explainChange(change: ExternalResourceChange, context: ChangeExp
   const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
   const prior = unmarkDeep(before).value;
   const planned = unmarkDeep(after).value;
-  // For a forced replacement such as `-replace`, the engine sends the provider a null prior state. Look up the decision
-  // with null too.
+  // For a forced replacement such as `-replace`, OpenTofu passes a null prior state to the provider. The provider's
+  // result is therefore recorded under a null prior state.
   const providerDecision = context.log.decision(
     type,
     forced === undefined ? prior : nullValue(prior.type),
@@ -67,7 +69,7 @@ export function explainChange(change: ExternalResourceChange, context: ChangeExp
   };
 }
 
-/** The decision for an instance that needs no change. */
+/** The planning result for an instance that is already up to date. */
 export const noChangeDecision: Decision = {
   action: "none",
   reasons: [],
@@ -77,8 +79,9 @@ export const noChangeDecision: Decision = {
 };
 
 /**
- * Derives the edits by comparing the prior and planned values. This is the fallback if the Conn3x provider recorded no
- * decision, as for resources of other providers. The caller adds the action and the reasons.
+ * Computes the attribute changes by comparing the prior and planned values. This fallback is used if the Conn3x
+ * provider did not plan the resource, for example because it belongs to another provider. The caller fills in the
+ * action and the reasons.
  */
 function deriveDecision(prior: Value, planned: Value): Decision {
   return isNull(prior) || isNull(planned)
@@ -110,8 +113,8 @@ function determineReasons(
 }
 
 /**
- * Returns the reason for a replacement that no attribute change caused, such as a tainted instance or `-replace`.
- * Returns undefined for any other replacement.
+ * Returns the reason for a replacement that was forced by a taint, `-replace` or `replace_triggered_by`. Returns
+ * undefined for any other replacement.
  */
 function findForcedReplacementReason(reason: string | undefined): Reason | undefined {
   switch (reason) {

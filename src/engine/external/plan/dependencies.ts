@@ -46,7 +46,8 @@ interface ResourceChanges {
   readonly all: PlannedChange[];
   readonly byLocation: Map<string, PlannedChange[]>;
   /**
-   * The circuits that these instances belong to. It includes undefined for an instance that is no longer configured.
+   * The names of the `circuit` blocks that these instances belong to. An instance that is no longer in the
+   * configuration may contribute `undefined`.
    */
   readonly circuits: Set<string | undefined>;
 }
@@ -77,8 +78,8 @@ function indexChanges(changes: readonly PlannedChange[]): ChangesByResource {
 const locationKey = ({ circuit, host }: PlannedChange): string => JSON.stringify([circuit, host]);
 
 /**
- * Returns the instances of a resource that a change refers to. Within a circuit, a reference to another step resolves
- * to that step's instances on the same host.
+ * Returns the instances of a dependency that are relevant to a change. If both are steps in the same `circuit` block,
+ * only the instances on the same host are returned.
  */
 function findReferencedInstances(
   change: PlannedChange,

@@ -1,7 +1,7 @@
 /**
- * @module Resolves the groups of hosts that are computed from resources or data sources of other providers. Only the
- * external engine can evaluate those, and its plan omits local values. The groups are therefore read through the
- * engine's `console` command, which evaluates against the state.
+ * @module Determines host groups that depend on other providers' resources or data sources. Only OpenTofu or Terraform
+ * can evaluate them, but the JSON plan does not include local values. They are therefore read with the `console`
+ * command, which evaluates expressions against the state.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
@@ -10,12 +10,13 @@ import type { RunFilterOptions } from "../../select/selection-options.ts";
 import type { EngineCommandRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
-/** The group names of each host, keyed by circuit and then by host. */
+/** The groups of each host, keyed by the name of the `circuit` block and then by host name. */
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 /**
- * Returns the hosts and groups of all circuits. If the host selection or a rollout may need a group that Conn3x cannot
- * evaluate, the engine's `console` command evaluates it. If that fails too, the group remains unknown.
+ * Returns all hosts and their groups. If `-limit`, `-exclude` or `rollout.first` may refer to a group that Conn3x
+ * cannot evaluate itself, the groups are queried with `tofu console` or `terraform console`. If the query fails, they
+ * remain unknown.
  */
 export async function loadEngineInventory(
   engine: EngineCommandRunner,
@@ -24,7 +25,7 @@ export async function loadEngineInventory(
 ): Promise<Inventory> {
   const { limit = [], exclude = [], statePath } = options;
   const known = getInventory(loaded);
-  // The console can only access the root module.
+  // Only look at the root module, because the `console` command cannot access locals in child modules.
   const circuits = loaded.configuration.circuits.filter(
     ({ name, rollout }) =>
       known.incomplete.includes(name) && (limit.length + exclude.length > 0 || rollout?.first !== undefined),

@@ -1,5 +1,6 @@
 /**
- * @module Maps a resource address in OpenTofu or Terraform output to its circuit, its step or handler, and its host.
+ * @module Maps a resource address in OpenTofu or Terraform output back to the host and to the step or handler that the
+ * resource was compiled from.
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
@@ -28,12 +29,12 @@ export interface ResourceAddressParts {
   readonly key: InstanceKey;
 }
 
-/** A function that maps a resource instance address to its circuit, its step or handler, and its host. */
+/** A function that looks up the host and the step or handler for a resource instance address. */
 export type InstanceIdentityResolver = (parts: ResourceAddressParts) => InstanceIdentity;
 
 /**
- * Creates a function that maps a resource instance address to its circuit, step and host. It also handles instances
- * that were removed from the configuration but are still in the state.
+ * Creates a function that looks up the host and the step or handler for a resource instance address. It also handles
+ * instances that were removed from the configuration but are still in the state.
  */
 export function createSubjectResolver(configuration: Configuration): InstanceIdentityResolver {
   const byAddress = new Map(

@@ -1,7 +1,7 @@
 /**
- * @module Maps an external engine's errors back to the circuit source. The engine reports an invalid expression at a
- * line of a compiled file and without a host. Conn3x's own validation finds the same error in the source file, together
- * with the affected hosts.
+ * @module Maps OpenTofu and Terraform errors back to the user's `.circuit.hcl` files. These tools report an invalid
+ * expression at a line in a generated file, without naming a host. Conn3x's own validation finds the same error in the
+ * original file and lists the affected hosts.
  */
 import { type Configuration, failedWhenPlaceholder } from "../../../compiler/index.ts";
 import { createProvider } from "../../../core/index.ts";
@@ -14,8 +14,8 @@ import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
 import { isSameError } from "./same-error.ts";
 
 /**
- * Replaces each engine error with the matching errors from Conn3x's own validation, if there are any. No host is
- * contacted.
+ * Replaces OpenTofu or Terraform errors with the equivalent errors from Conn3x's own validation, which point to the
+ * user's source files. Errors without an equivalent are kept. This does not connect to any host.
  */
 export function withLocatedErrors(
   diagnostics: readonly Diagnostic[],

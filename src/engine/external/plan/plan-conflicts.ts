@@ -11,7 +11,10 @@ import type { PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { getResourceAddress } from "./instance-identities.ts";
 
-/** Returns one error for each object or path that several instances configure in conflicting ways. */
+/**
+ * Returns an error for each object on a host, such as a file, that several resource instances configure in conflicting
+ * ways.
+ */
 export const findPlanConflicts = (
   changes: readonly PlannedChange[],
   log: ProviderSideChannel,

@@ -33,7 +33,7 @@ const storedInstanceFields: JsonSelection = {
 
 const selectModuleFields = (resource: JsonSelection): JsonSelection => {
   const module: { resources: JsonSelection; child_modules?: JsonSelection } = { resources: resource };
-  // Modules can be nested to any depth, so the selector refers to itself.
+  // Modules can be nested to any depth, so apply the same field list recursively to `child_modules`.
   module.child_modules = module as JsonSelection;
   return module as JsonSelection;
 };
@@ -67,10 +67,10 @@ const changeFields: JsonSelection = {
 };
 
 /**
- * Returns the fields to parse from a JSON plan. A plan for many hosts is large and mostly redundant, so the other
- * fields are skipped.
+ * Returns the fields to parse from a JSON plan. The other fields are skipped for speed, because plans for many hosts
+ * are large and mostly redundant.
  *
- * @param mode the plan's mode. A refresh-only plan also needs the attribute values from the prior state.
+ * @param mode the planning mode. A refresh-only plan also needs the attribute values from the prior state.
  */
 export const selectPlanFields = (mode: Plan["mode"]): JsonSelection => ({
   format_version: true,
@@ -134,7 +134,7 @@ const readCheckResult = (json: Json): Pick<CheckResult, "address" | "status"> =>
   status: checkStatuses.find((one) => one === textAt(json, "status")) ?? "unknown",
 });
 
-/** Reads the addresses of the data sources that the engine will only read during the apply. */
+/** Returns the addresses of the data sources whose reads are deferred until apply. */
 export function readDeferredReads(json: Json): Pick<Plan, "deferredReads"> {
   const deferredReads = arrayAt(json, "resource_changes")
     .filter((change) => joinActions(objectAt(change, "change")) === "read")
@@ -149,8 +149,8 @@ export function readPlanTime(json: Json): Pick<Plan, "planTime"> {
 }
 
 /**
- * Reads the metadata of the stored instances from a JSON plan, keyed by their addresses in the state. Deposed objects
- * are excluded.
+ * Extracts the schema version, taint status and dependencies of each instance from the `prior_state` of a JSON plan.
+ * The result is keyed by address and excludes deposed objects.
  */
 export function readPriorInstances(json: Json): ReadonlyMap<string, PriorInstanceMetadata> {
   const stored = listModuleResources(

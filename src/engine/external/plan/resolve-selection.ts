@@ -1,6 +1,6 @@
 /**
- * @module Converts the user's selection to targets for an external engine. Only the engine can enumerate all instances,
- * so it first plans the whole configuration without contacting any host.
+ * @module Converts filters such as `-limit` and `-step` to `-target` addresses for OpenTofu or Terraform. To list the
+ * available instances, it first runs a plan of the whole configuration without connecting to any host.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
@@ -22,20 +22,22 @@ import { createSubjectResolver } from "./instance-identities.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 import { buildTargets, type TargetAddresses } from "./targets.ts";
 
-/** The user's selection, resolved against the instances in the configuration and the state. */
+/**
+ * The result of matching filters such as `-limit` and `-step` against the instances in the configuration and the state.
+ */
 export interface ResolvedSelection {
-  /** The targets to pass to the engine, or undefined if the whole configuration is selected. */
+  /** The `-target` addresses to pass to OpenTofu or Terraform, or undefined if the run is not filtered. */
   readonly targets?: TargetAddresses;
-  /** The plan for the whole configuration. It is only present if the selection is partial. */
+  /** The preliminary plan for the whole configuration. It is present only if a filter such as `-limit` is used. */
   readonly fullPlan?: Plan;
-  /** The inventory that the hosts were selected from. */
+  /** The hosts and groups that `-limit` and `-exclude` were matched against. */
   readonly inventory?: Inventory;
   readonly problems: readonly Diagnostic[];
 }
 
 /**
- * Resolves the selection options to engine targets. If the selection is partial, this runs a preliminary plan without a
- * refresh.
+ * Converts filters such as `-limit` and `-step` to `-target` addresses. If any filter is set, this runs a preliminary
+ * plan without a refresh to list the instances.
  *
  * @param lock whether to lock the state during the preliminary plan
  */
@@ -87,8 +89,8 @@ export function listUnselectedInstances(
 }
 
 /**
- * Returns an error for each planned handler that is notified by a deletion which options such as `-step` exclude from
- * the run.
+ * Returns an error for each handler in the plan that would miss a notification, because a filter such as `-step`
+ * excludes the deletion that notifies it.
  */
 export function checkUnselectedRemovals(
   { changes }: Plan,

@@ -45,8 +45,8 @@ const formatLocation = ({ range }: Diagnostic): string | undefined =>
 
 /** Returns whether an error from the engine reports the same problem as one from our own validation. */
 export function isSameError(validationError: Diagnostic, engineError: Diagnostic): boolean {
-  // The engine relays errors from the Conn3x provider unchanged, so their summaries are equal regardless of the
-  // wording.
+  // OpenTofu and Terraform pass on errors from the Conn3x provider unchanged, so those errors can be matched by
+  // summary.
   const isRelayed = validationError.summary === engineError.summary;
   const isSameKind = isRelayed || validationError.code === codeByEngineSummary.get(engineError.summary);
   return (

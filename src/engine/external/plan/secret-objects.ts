@@ -1,6 +1,6 @@
 /**
- * @module Tracks which objects contain sensitive values. Only the engine's plan has this information. Provider calls do
- * not identify their instance, so objects are matched by value.
+ * @module Tracks which resource instances contain sensitive values, according to the OpenTofu or Terraform plan.
+ * Requests to the provider do not include the resource address, so instances are matched by their attribute values.
  */
 
 import { getPath, isElements, isEntries, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -8,7 +8,7 @@ import { at } from "../../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 
-/** A set of objects that contain sensitive values. */
+/** A set of resource instances that contain sensitive values, identified by their attribute values. */
 export interface SecretObjects {
   /**
    * Records that an object contains sensitive values.
@@ -18,15 +18,16 @@ export interface SecretObjects {
    */
   add(type: string, prior: Value, planned: Value): void;
   /**
-   * Checks whether a change affects an object that was registered with `add`. An existing object is matched by `prior`,
-   * and a new object by `planned`.
+   * Checks whether a change affects a resource instance that contains sensitive values. An existing instance is looked
+   * up by its `prior` attributes, and a new instance by its `planned` attributes.
    */
   has(type: string, prior: Value, planned: Value): boolean;
 }
 
 /**
- * Creates an empty set for tracking resource objects that contain sensitive values. Pass values without sensitivity
- * marks. Matching is by value, so false positives are possible. They are harmless and only hide more output.
+ * Creates an empty set for tracking resource instances that contain sensitive values. Callers must unmark values before
+ * passing them in. Instances are matched by value, so false positives are possible, but they only cause extra output to
+ * be hidden.
  */
 export function createSecretObjects(): SecretObjects {
   const existing = new Set<string>();
@@ -45,7 +46,7 @@ export function createSecretObjects(): SecretObjects {
     },
     has(type, prior, planned) {
       if (!isNull(prior)) return existing.has(`${type} ${valueKey(prior)}`);
-      // The host's login may have been unknown when the object was planned.
+      // Also search the resources whose SSH connection settings were still unknown at plan time.
       const candidates = [
         plannedCreations.get(groupKey(type, planned)),
         plannedCreations.get(unknownHostKey(type)),

@@ -1,6 +1,7 @@
 /**
- * @module Prevents an object on a host from being deleted under one address while another address still manages it, as
- * the embedded engine does. An external engine cannot detect this and could delete an object that it has just created.
+ * @module Prevents a file, package or other object from being deleted while another resource still manages it. OpenTofu
+ * and Terraform cannot detect that two resources manage the same object, so they could delete it right after creating
+ * it.
  */
 import {
   findRetentions,

@@ -46,7 +46,7 @@ export function loadKnownConfiguration(
 }
 
 /**
- * Returns a memoized function that calls {@link loadKnownConfiguration}. Loading is deferred so that it happens after
+ * Returns a function that loads the configuration on its first call and caches the result. This delays loading until
  * the configuration has been validated.
  */
 export function lazyKnownConfiguration(

@@ -1,9 +1,9 @@
 /**
- * @module Converts selection options such as `-step` and `-limit` to targets for an external engine. Instances are
- * targeted individually, so that the engine selects the same instances as the embedded engine.
+ * @module Converts filters such as `-step` and `-limit` to `-target` addresses, so that OpenTofu or Terraform applies
+ * the same instances as the embedded engine would.
  *
- * If one instance is targeted, the engine also includes all instances of its dependencies, on every host. If specific
- * instances of a dependency are targeted as well, it includes only those.
+ * Targeting an instance also pulls in its dependencies on every host. To prevent that, the required instances of each
+ * dependency are targeted explicitly.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -46,15 +46,16 @@ export interface TargetAddresses {
   /** Checks whether the user selected the instance with this address. */
   includes(address: string): boolean;
   /**
-   * The part of the configuration that the selection covers, or undefined if only the engine can resolve the selection.
+   * Describes how much of the configuration filters such as `-limit` and `-step` select. It is undefined if only data
+   * sources are targeted.
    */
   readonly coverage?: SelectionCoverage | undefined;
-  /** Errors in the selection, such as names that match nothing. */
+  /** Errors in the command-line filters, such as a `-step` name that does not exist. */
   readonly problems: readonly Diagnostic[];
 }
 
 /**
- * Computes the engine targets for a selection.
+ * Computes the `-target` addresses that correspond to filters such as `-limit` and `-step`.
  *
  * @param plan the JSON plan for the whole configuration, which provides the list of instances
  */
@@ -142,8 +143,8 @@ export const isTargeted = (address: string, targets: readonly string[]): boolean
   targets.some((target) => isWithinTarget(address, target));
 
 /**
- * A target that matches no resource. It represents an empty selection, because an engine plans everything if it
- * receives no targets.
+ * A `-target` address that does not match any resource. It is passed when the filters select nothing, because OpenTofu
+ * and Terraform would plan everything if the target list were empty.
  */
 const emptySelectionTarget = "terraform_data.conn3x_nothing_chosen";
 
@@ -166,8 +167,8 @@ export function checkPlanWithinSelection(
     ({ address, decision, circuit }) =>
       decision.action !== "none" &&
       !includes(address) &&
-      // The selection includes earlier steps, so allow the resources of other providers that the engine added as
-      // dependencies.
+      // With `-with-earlier`, the user accepts dependencies, so allow the ones that are not steps, such as other
+      // providers' resources.
       !(circuit === undefined && takesAllEarlier),
   );
   if (unselected.length === 0) return [];
@@ -229,7 +230,8 @@ function sortInstances<T extends { readonly resource: string }>(
 }
 
 /**
- * Splits targets into data sources, which are passed directly to the engine, and addresses that Conn3x resolves itself.
+ * Separates `-target` addresses of data sources, which are passed to OpenTofu or Terraform unchanged, from the
+ * addresses that Conn3x resolves itself.
  */
 function splitDataSourceTargets(targets: readonly string[]) {
   const isData = (target: string): boolean => /^(?:module\.[^.]+\.)*data\./.test(withoutModuleKeys(target));
@@ -246,8 +248,8 @@ const dataSourceFilterError = errorDiagnostic(
 );
 
 /**
- * A dummy instance key for targets that must match nothing. It cannot collide with real `for_each` keys, which have the
- * form `HOST/KEY`.
+ * A dummy instance key for a `-target` address that must not match any instance. The real keys of a step with
+ * `for_each` have the form `HOST/KEY`, so they cannot collide with it.
  */
 const unmatchedKey = "none";
 

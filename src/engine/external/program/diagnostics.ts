@@ -32,8 +32,8 @@ export interface ProviderDiagnosticLookups {
 }
 
 /**
- * Creates a function that converts the engine's JSON diagnostics. Locations in compiled files are mapped to the circuit
- * source, so a diagnostic about an instance points to its step or handler.
+ * Creates a function that converts JSON diagnostics from OpenTofu or Terraform. Locations in generated `.tf` files are
+ * mapped back to the step or handler in the user's source file.
  */
 export function createDiagnosticReader(
   configuration: Configuration,
@@ -63,7 +63,8 @@ export function createDiagnosticReader(
       ...normaliseEngineMessage(summary, detail),
     };
     if (host !== undefined && isHostDiagnostic?.(diagnostic)) return { ...diagnostic, host };
-    // A problem with a host is not caused by any one step, so it has no source location.
+    // Omit the source location for errors about a whole host, such as a failed connection, because they are not
+    // specific to a step.
     const range = isHostLevelDiagnostic(diagnostic)
       ? undefined
       : (toSourceRange(objectAt(json, "range"), files) ?? findSnippetRange(json, files) ?? configured);
@@ -78,8 +79,8 @@ export function createDiagnosticReader(
 }
 
 /**
- * Finds the top-level argument that a diagnostic's code snippet assigns, and returns its source location. Lines inside
- * nested blocks are ignored because they are ambiguous.
+ * Finds the argument that a diagnostic's code snippet shows, and returns its location in the user's source file.
+ * Arguments in nested blocks are ignored because their names are ambiguous.
  */
 function findSetting(json: Json, { body }: Resource) {
   const code = textAt(objectAt(json, "snippet"), "code") ?? "";
@@ -89,7 +90,9 @@ function findSetting(json: Json, { body }: Resource) {
   return range && { attribute, range };
 }
 
-/** Converts an engine's range in a hand-written file to a source range. Returns undefined for a compiled file. */
+/**
+ * Converts the `range` of a JSON diagnostic to a source location. Returns undefined if it points into a generated file.
+ */
 function toSourceRange(json: Json, files: Map<string, SourceFile>): SourceRange | undefined {
   const name = textAt(json, "filename");
   if (name === undefined) return undefined;
@@ -103,8 +106,8 @@ function toSourceRange(json: Json, files: Map<string, SourceFile>): SourceRange 
 }
 
 /**
- * Maps a diagnostic in a generated file back to the user's circuit file by searching for its code snippet. Returns
- * undefined unless the snippet occurs there exactly once.
+ * Maps a diagnostic in a generated `.tf` file back to the user's `.circuit.hcl` file by searching for its code snippet.
+ * Returns undefined unless the snippet occurs there exactly once.
  */
 function findSnippetRange(json: Json, files: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
   const compiled = textAt(objectAt(json, "range"), "filename");

@@ -22,8 +22,8 @@ import {
 import { parseEngineErrors } from "./stderr-parser.ts";
 
 /**
- * Compiles the circuits and runs the engine's `init`. If the configuration has errors, they are returned and `init`
- * does not run.
+ * Generates the `.tf` files and runs `tofu init` or `terraform init`. If the configuration has errors, they are
+ * returned and `init` does not run.
  *
  * @param initOptions additional options for `init`
  */
@@ -65,14 +65,17 @@ export async function validateWithEngine(options: EngineSessionOptions): Promise
 const isRelevantDiagnostic = ({ summary }: Diagnostic): boolean =>
   summary !== "Provider development overrides are in effect";
 
-/** Returns session options that write the compiled files first. Opening the session fails if they cannot be written. */
+/**
+ * Returns a setup hook that writes the generated `.tf` files before OpenTofu or Terraform runs. A write error aborts
+ * the command.
+ */
 const compileFirst = (configuration: Configuration) => ({ prepare: () => writeCompiledFiles(configuration) });
 
 export interface StateCommand {
   /** The subcommand (`rm`, `mv` or `push`), followed by its options. */
   readonly subcommand: readonly string[];
   readonly args: readonly string[];
-  /** The state to push. It is passed on standard input, because a temporary file would be an unencrypted copy. */
+  /** The state to push. It is passed on standard input to avoid writing an unencrypted copy to disk. */
   readonly input?: string;
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
@@ -86,8 +89,8 @@ export interface EngineOutput {
 }
 
 /**
- * Runs `state rm`, `state mv` or `state push` with OpenTofu or Terraform. This works even if the configuration has
- * errors, because circuits are compiled only if `init` has to run first.
+ * Runs `state rm`, `state mv` or `state push` with OpenTofu or Terraform. The `.tf` files are regenerated only if
+ * `init` has to run first. Otherwise the command works even if the configuration has errors.
  */
 export function changeEngineState(
   options: EngineSessionOptions,
@@ -104,8 +107,8 @@ export function changeEngineState(
 }
 
 /**
- * Runs the engine's `force-unlock` without a confirmation prompt. A leftover journal is not merged into the state,
- * because merging requires the lock.
+ * Runs `force-unlock` with OpenTofu or Terraform, without a confirmation prompt. Unlike other state commands, it does
+ * not first recover the unsaved changes of a killed run, because that requires the lock.
  */
 export function unlockEngineState(options: EngineSessionOptions, id: string): Promise<EngineOutput> {
   const { configuration } = options;

@@ -1,6 +1,4 @@
-/**
- * @module Finds the program of an external engine, checks its version, and builds its environment.
- */
+/** @module Finds the OpenTofu or Terraform executable, checks its version, and builds its environment variables. */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
@@ -24,13 +22,14 @@ const minimumVersions: Readonly<Record<EngineProductName, readonly [number, numb
 };
 
 /**
- * Runs the engine's `version` command to identify it. Returns a problem if the program is missing, unrecognised or too
- * old, or if it is Terraform and `TF_ENCRYPTION` is set.
+ * Runs the `version` command to identify an OpenTofu or Terraform executable. Returns an error if the executable is
+ * missing, unrecognised or too old. Terraform is also rejected if `TF_ENCRYPTION` is set, because it cannot encrypt the
+ * state.
  */
 export function findProgram(
   engine: string,
 ): { readonly program: EngineProgram } | { readonly problem: Diagnostic } {
-  // Terraform would otherwise wait for its online update check. Attached providers are irrelevant to this command.
+  // Disable Terraform's online update check, which would delay the command. `version` does not need any providers.
   const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
   const queryVersion = () =>
     runProgramSync(engine, ["version"], { env, encoding: "utf8", timeout: versionTimeout });
@@ -105,11 +104,10 @@ export const engineEnvironment = (providerVariables: NodeJS.ProcessEnv = {}): No
 });
 
 /**
- * Builds the environment for a read-only command whose output Conn3x parses. It is {@link engineEnvironment} without
- * the `TF_CLI_ARGS` variables. Users set options such as `-input=false` there for `plan` and `apply`, and other
- * commands reject them.
+ * Builds the environment for a read-only command whose output Conn3x parses. The `TF_CLI_ARGS` variables are removed,
+ * because they often contain options for `plan` and `apply`, such as `-input=false`, that other commands reject.
  *
- * @param providerVariables the environment variables that attach the Conn3x provider
+ * @param providerVariables the environment variables that connect OpenTofu or Terraform to the Conn3x provider
  */
 export const queryEnvironment = (providerVariables?: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(

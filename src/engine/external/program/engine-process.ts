@@ -25,8 +25,8 @@ export interface EngineCommand {
    */
   readonly onLine?: (line: string) => void;
   /**
-   * Requests a graceful stop, in which the engine finishes its running operations. If it is already aborted, the engine
-   * is not started.
+   * Requests a graceful stop, which lets OpenTofu or Terraform finish its running operations. If the signal is already
+   * aborted, the process is not started.
    */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -76,8 +76,8 @@ export function runEngine({
       resolve({ status: 127, stdout: "", stderr: systemErrorText(child) });
       return;
     }
-    // Write errors are ignored, because an engine that exits without reading its input reports the cause on standard
-    // error.
+    // Ignore errors from writing to standard input. If the process exits without reading it, the cause is reported on
+    // standard error.
     child.stdin?.on("error", () => undefined).end(input);
     const stdout = onLine === undefined ? createTextCollector() : createLineCollector(onLine);
     const stderr = createTextCollector();
@@ -166,7 +166,10 @@ interface ProcessOutputCollector {
   readonly end: () => string;
 }
 
-/** Creates a collector that decodes output as it arrives. Plans can be large, so the raw chunks are not retained. */
+/**
+ * Collects a process's output as a string. Each chunk is decoded immediately to save memory, because JSON plans can be
+ * large.
+ */
 function createTextCollector(): ProcessOutputCollector {
   const decoder = new StringDecoder("utf8");
   let text = "";

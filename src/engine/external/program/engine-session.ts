@@ -1,6 +1,6 @@
 /**
- * @module Sets up an external engine for one Conn3x command. A session locates the program, attaches the Conn3x
- * provider, and creates a private directory for plan files.
+ * @module Sets up OpenTofu or Terraform for one Conn3x command. It locates the executable, starts the Conn3x provider,
+ * and creates a private temporary directory for plan files.
  */
 import { join } from "node:path";
 import { type Configuration, isOverride } from "../../../compiler/index.ts";
@@ -38,9 +38,9 @@ export interface EngineSessionOptions {
 export interface EngineSession {
   readonly engine: EngineCommandRunner;
   readonly attached: AttachedProvider;
-  /** Returns the path of a file in the session's private directory. */
+  /** Returns the path of a file in the private temporary directory that holds plan files. */
   file(name: string): string;
-  /** Stops the provider and removes the session's files. The connections to hosts stay open. */
+  /** Stops the provider and deletes the temporary directory. SSH connections stay open. */
   close(): Promise<void>;
 }
 
@@ -48,10 +48,10 @@ export type OpenEngineSessionResult =
   | { readonly session: EngineSession; readonly problems?: undefined }
   | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
 
-/** The setup that a particular command requires from an engine session. */
+/** Command-specific options for setting up OpenTofu or Terraform. */
 export interface EngineSessionSetup {
   /**
-   * Prepares the working directory after the engine has been located. If it returns errors, the session is not opened.
+   * Prepares the working directory after the executable has been found. If it returns errors, the command is aborted.
    */
   readonly prepare?: () => Promise<readonly Diagnostic[]>;
   /**
@@ -61,17 +61,20 @@ export interface EngineSessionSetup {
   readonly reads: boolean;
   /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
   readonly logins?: RefreshLoginResolverFactory;
-  /** An existing provider log to continue, such as the log from a saved plan. */
+  /**
+   * Details that the provider recorded earlier, such as the reasons for the changes in a saved plan. New records are
+   * added to it.
+   */
   readonly log?: ProviderSideChannel;
   /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
   readonly isInit?: boolean;
-  /** Returns the objects to import and their configured logins. */
+  /** Returns the resources to import and the SSH connection settings for their hosts. */
   readonly imports?: () => ImportLoginInput;
 }
 
 /**
- * The error for an `encryption` block under Terraform. Terraform rejects the block in a `.tf` file, but silently
- * ignores `.tofu` files.
+ * The error for using an `encryption` block with Terraform. Terraform would reject the block in a `.tf` file, but it
+ * silently ignores `.tofu` files and would store the state unencrypted.
  */
 const ignoredEncryptionError = errorDiagnostic(
   "unsupported-state-encryption",
@@ -91,8 +94,8 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
 }
 
 /**
- * Opens an engine session. Failures to locate, prepare or initialise the engine are returned as problems instead of
- * being thrown.
+ * Sets up OpenTofu or Terraform to run commands with the Conn3x provider. If the executable is missing or
+ * initialisation fails, the errors are returned in `problems` instead of being thrown.
  */
 export async function openSession(
   options: EngineSessionOptions,
@@ -117,7 +120,7 @@ export async function openSession(
     process.off("exit", remove);
   };
   try {
-    // This promise is only awaited when the engine reads a resource.
+    // Load the state in the background. The provider awaits it only when it refreshes a resource.
     const stored = setup.reads
       ? preloadStoredInstances(program, options).catch(() => [])
       : Promise.resolve([]);
@@ -145,7 +148,10 @@ export async function openSession(
   }
 }
 
-/** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
+/**
+ * Reads the resource instances from the state, so that the provider can refresh them in one batch per host. If this
+ * fails, the refresh still works but is slower.
+ */
 async function preloadStoredInstances(
   program: EngineProgram,
   { statePath, signal, forceSignal }: EngineSessionOptions,

@@ -1,6 +1,5 @@
 /**
- * @module Prepares the working directory for an external engine by writing the compiled circuits and running the
- * engine's `init`.
+ * @module Prepares the working directory for OpenTofu or Terraform by generating the `.tf` files and running `init`.
  */
 import { type Configuration, emitHcl, writeOutputs } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
@@ -13,11 +12,12 @@ import type { EngineCommandRunner } from "./program-runner.ts";
 const provider = { schema: providerSchema };
 
 /**
- * Writes the compiled files for all circuits, including those in local modules, unless they are up to date. Nothing is
- * written if the configuration has errors, because incomplete output would overwrite valid files.
+ * Generates `.tf` files from the `.circuit.hcl` files in the root module and all local modules, skipping files that are
+ * up to date. Nothing is written if the configuration has errors, because incomplete output would overwrite valid
+ * files.
  *
- * @param inputs the variable values for a plan. If present, the resulting hosts are validated first, because the engine
- *   treats them as untyped maps.
+ * @param inputs the variable values for a plan. If they are given, the `hosts` arguments are validated first, because
+ *   OpenTofu and Terraform treat them as untyped maps.
  * @returns the diagnostics from validating the configuration and writing the files
  */
 export async function writeCompiledFiles(
@@ -38,8 +38,8 @@ export async function writeCompiledFiles(
 }
 
 /**
- * Returns a function that prepares the directory for a run. It writes the compiled circuits and merges any journal that
- * a killed run of the embedded engine left behind.
+ * Returns a function that prepares the working directory. It generates the `.tf` files and, if an earlier apply was
+ * killed, recovers its unsaved state changes from the journal file.
  */
 export const createPrepareStep =
   ({ configuration, inputs, statePath, lockTimeout }: WorkingDirectoryOptions) =>
