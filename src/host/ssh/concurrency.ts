@@ -26,7 +26,7 @@ export function deferred<T>(): DeferredPromise<T> {
 /** The longest delay that `setTimeout` supports (24.8 days). A longer timer would fire immediately. */
 const maxTimerDelayMs = 2 ** 31 - 1;
 
-/** Converts seconds to a delay that timers accept. */
+/** Converts seconds to milliseconds, capped at the longest delay that `setTimeout` supports. */
 export function toTimerDelay(seconds: number): number {
   return Math.min(seconds * 1000, maxTimerDelayMs);
 }

@@ -4,7 +4,7 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 export type HostErrorCode =
   /** The TCP connection, the SSH handshake or the start of the become user's shell failed or timed out. */
   | "unreachable"
-  /** The host is reachable but refused the login. */
+  /** The host is reachable, but it refused the SSH login. */
   | "login_refused"
   /** The host key differs from the known key, or is revoked. */
   | "host_key_changed"
@@ -20,17 +20,17 @@ export type HostErrorCode =
   | "timeout"
   /** The host sent unsolicited data, or a response that exceeds the size limit. */
   | "too_much"
-  /** The connection ended during a request. */
+  /** The SSH connection was lost while a request was in progress. */
   | "lost"
-  /** The host refused to write a file. */
+  /** A file could not be written on the host. */
   | "write"
   /** The validation command rejected the new content of a file. */
   | "invalid"
-  /** A login setting is unusable, for example because a key file is missing or a passphrase is wrong. */
+  /** An SSH connection setting is unusable, for example because a key file is missing or a passphrase is wrong. */
   | "login_settings"
-  /** The login requires a program on the controller, but starting programs is disabled. */
+  /** Connecting requires a local program, such as a `ProxyCommand`, but `-no-exec` forbids running programs. */
   | "program_refused"
-  /** The controller closed the session. */
+  /** Conn3x itself closed the SSH session. */
   | "closed";
 
 /** An expected failure of a request to a host. The message is shown to the user and contains no secrets. */
@@ -58,7 +58,10 @@ export class HostError extends Error {
     this.failureCause = options?.failureCause;
   }
 
-  /** Whether the error affects the whole host, in which case the host's stored state is left unchanged (rule C12). */
+  /**
+   * Whether the error makes the whole host unusable, as opposed to failing a single request. If so, the host's
+   * resources are left unchanged in the state (rule C12).
+   */
   get hostDown(): boolean {
     return [
       "unreachable",
@@ -76,8 +79,8 @@ export class HostError extends Error {
 }
 
 /**
- * Returns the error for a login that needs a local program under `-no-exec`. The second parameter names the feature
- * that needs it.
+ * Returns the error for an SSH connection that needs to run a local program when `-no-exec` forbids it.
+ * @param subject the feature that needs the program, such as a proxy command
  */
 export const programRefusedError = (host: string, subject: string): HostError =>
   new HostError(
@@ -93,7 +96,10 @@ export class TerminalRequiredError extends HostError {}
 /** The error for a host that did not report the start or the result of a command in time. */
 export class UnresponsiveHostError extends HostError {}
 
-/** The error for a pipelined request that was skipped because an earlier request failed or its shell exited. */
+/**
+ * The error for a request that was sent in a sequence of dependent changes, but was skipped because an earlier change
+ * failed or the remote shell exited.
+ */
 export class PipelineAbortedError extends HostError {
   constructor(host: string) {
     super("lost", host, `The shell on ${host} exited while a change was being applied`);
@@ -103,7 +109,7 @@ export class PipelineAbortedError extends HostError {
 /** The error for a key file that is encrypted or contains only a public key. The SSH agent may still have the key. */
 export class UnusableKeyFileError extends HostError {}
 
-/** The advice in errors about a host that has stopped responding. */
+/** The hint that is added to error messages when a host has stopped responding. */
 export const unresponsiveHostAdvice =
   "Check that the host is running and reachable. The keepalive setting controls how long Conn3x waits for a response.";
 
@@ -112,8 +118,8 @@ export const excessOutputError = (host: string, message: string, advice = ""): H
   new HostError("too_much", host, message, advice, true);
 
 /**
- * Returns the error with its `started` flag set as given. One connection failure can affect several requests, of which
- * only some had started.
+ * Returns the error with the given `started` flag, which records whether the request may have run on the host. One
+ * connection failure can affect both running requests and requests that never started.
  */
 export function withStarted(error: HostError, started: boolean): HostError {
   if (error.started === started) return error;
@@ -122,10 +128,13 @@ export function withStarted(error: HostError, started: boolean): HostError {
   });
 }
 
-/** The maximum number of characters of a host's output in a message. */
+/** The maximum number of characters of remote output to quote in an error message. */
 const maxExcerptLength = 300;
 
-/** Returns the end of a host's output for a message: on one line, and without control characters. */
+/**
+ * Formats remote output for an error message. Keeps only the end, joins it into one line and removes control
+ * characters.
+ */
 export function printableExcerpt(text: string): string {
   const clean = text.replace(/[^\p{L}\p{N}\p{P}\p{S} ]+/gu, " ").trim();
   return clean.length > maxExcerptLength ? `…${tailAtWordBoundary(clean, maxExcerptLength)}` : clean;

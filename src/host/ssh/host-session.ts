@@ -1,6 +1,6 @@
 /**
- * @module Implements the SSH session for one login. Short built-in scripts share one persistent shell on the host. User
- * commands and large uploads each use a separate channel.
+ * @module Implements the SSH session with one host. Short built-in scripts share one persistent shell on the host. Each
+ * user command or large upload runs on a separate SSH channel.
  */
 
 import { deferred, toTimerDelay } from "./concurrency.ts";
@@ -34,8 +34,8 @@ const readBudgetMs = ({ commandTimeout }: Login, seconds = defaultReadBudgetSeco
   toTimerDelay(Math.max(seconds, commandTimeout));
 
 /**
- * Returns the error for a host that has exhausted its read budget.
- * @param first the error of the query that timed out, if that caused the exhaustion
+ * Returns the error for a host that has exceeded the total time allowed for read-only queries.
+ * @param first the error from the query that was running when the time ran out, if any
  */
 function readTimeoutError({ host }: Login, first?: HostError): HostError {
   return new HostError(
@@ -48,7 +48,7 @@ function readTimeoutError({ host }: Login, first?: HostError): HostError {
   );
 }
 
-/** A session with the lifecycle methods that only the session pool uses. */
+/** An SSH session with additional methods for closing its connection, which only the session pool calls. */
 export interface HostSession extends Session {
   reset(): Promise<void>;
   /** Closes the connection if no request is pending, and returns whether it did. The next request reconnects. */
@@ -58,11 +58,10 @@ export interface HostSession extends Session {
 }
 
 /**
- * Creates a session that connects on its first request.
- * @param run the ID of the current run, which distinguishes its commands from those of other runs in
- *   {@link Session.findOrphanedCommand}
- * @param reading the time budget in seconds for all reads in one phase (default: 300)
- * @param server the state that is shared with the run's other sessions to the same sshd
+ * Creates an SSH session that connects on its first request.
+ * @param run the ID of the current Conn3x run, used to recognise commands that earlier runs left running on the host
+ * @param reading the total time in seconds allowed for read-only queries between two changes to the host (default: 300)
+ * @param server the state that is shared with other sessions to the same SSH server
  */
 export function createHostSession(
   login: Login,
@@ -72,7 +71,7 @@ export function createHostSession(
   server: SharedSshdState = createServerState(),
 ): HostSession {
   const counters = { flushes: 0, requests: 0, channels: 0 };
-  /** The abort functions of the running commands. */
+  /** One abort callback for each command that is currently running on the host. */
   const running = new Set<RequestAborter>();
   let closed = false;
   /** The number of requests that have not completed yet. */
@@ -91,7 +90,7 @@ export function createHostSession(
     };
 
   const time = createReadBudget(readBudgetMs(login, reading));
-  /** The error that all further requests fail with after the host has sent too much data. */
+  /** Set when the host has sent too much data. All later requests fail with this error. */
   let fatalError: HostError | undefined;
 
   const link = createRenewableLink(login, transport, time, server, {

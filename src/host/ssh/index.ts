@@ -1,6 +1,6 @@
 /**
  * @module The public interface for communicating with hosts. `createSessionPool` opens one {@link Session} for each
- * distinct {@link Login}, using the transport that the login selects. Failures are reported as {@link HostError}.
+ * distinct set of SSH connection settings ({@link Login}). Failures are reported as {@link HostError}.
  */
 export { canSendInline } from "./files/put-file.ts";
 export { type RequestPipeline, type PipelineSlot, createRequestPipeline } from "./shell/request-pipeline.ts";

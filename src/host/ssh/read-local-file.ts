@@ -1,6 +1,6 @@
 /**
- * @module Reads the small local files that a login needs, such as keys, `ssh_config` and `known_hosts`. Many hosts
- * connect at once, so reads are limited in number and retried if file descriptors run out.
+ * @module Reads the small local files that SSH needs, such as keys, `ssh_config` and `known_hosts`. Many hosts connect
+ * at once, so the number of concurrent reads is limited, and a read is retried if file descriptors run out.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isResourceExhaustion } from "../../diagnostics/system-error.ts";

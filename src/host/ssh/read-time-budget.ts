@@ -1,6 +1,6 @@
 /**
- * @module Limits the total time that a host may spend on reads in one phase. A plan sends many queries in sequence, so
- * a timeout per query would not bound the delay that a slow host can cause.
+ * @module Limits the total time spent on read-only queries to one host. A plan sends many queries in sequence, so a
+ * slow host could hold it up for a long time without any single query timing out.
  */
 
 export interface ReadTimeBudget {
@@ -9,20 +9,21 @@ export interface ReadTimeBudget {
   end(): void;
   /** Returns the remaining time in milliseconds. */
   left(): number;
-  /** Marks the budget as exhausted, so that no further reads are allowed. */
+  /** Marks the host's time limit for read-only queries as used up, so that further queries fail immediately. */
   exhaust(): void;
   isExhausted(): boolean;
   /**
    * Resets the elapsed time after a change to the host. It has no effect if the time limit has already been exceeded.
    */
   renew(): void;
-  /** Restores the full budget after a reboot, even if it was exhausted. */
+  /** Restarts the time limit for read-only queries after the host reboots, even if the limit had been exceeded. */
   reset(): void;
 }
 
 /**
- * Creates a read budget. Time only counts while a query is pending, and overlapping queries count once.
- * @param limit the budget for one phase in milliseconds
+ * Creates a tracker for the total time spent on read-only queries to a host. The clock runs only while at least one
+ * query is pending.
+ * @param limit the total time allowed, in milliseconds
  */
 export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadTimeBudget {
   let spent = 0;

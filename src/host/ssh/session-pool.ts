@@ -1,4 +1,4 @@
-/** @module Creates and owns the host sessions of one run. */
+/** @module Creates, reuses and closes the SSH sessions for one Conn3x run. */
 
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
@@ -19,17 +19,17 @@ import { createConnectionLimiter, openFilesLimit } from "./transport/connection-
 import type { LoginWarning, Transport } from "./transport/transport.ts";
 
 export interface SessionPoolOptions {
-  /** The transport for all hosts. By default, each login selects its own. */
+  /** Overrides the SSH client implementation for all hosts. By default, each host's `transport` setting selects it. */
   readonly transport?: Transport;
-  /** The maximum number of concurrent logins with the default transport (default: 64). */
+  /** The maximum number of SSH handshakes in progress at once (default: 64). Ignored if `transport` is set. */
   readonly connections?: number;
   /** Prompts the user for the passphrase of a key, once per key. */
   readonly promptForPassphrase?: SecretPrompt;
-  /** The become password for logins that do not set one. This value is secret. */
+  /** The default become password, for hosts that do not set `become_password`. This value is secret. */
   readonly becomePassword?: string;
   /**
-   * The time budget in seconds for all reads from a host in one phase (default: 300). A longer `command_timeout`
-   * overrides it.
+   * The total time in seconds allowed for read-only queries to one host (default: 300). The clock restarts after each
+   * change to the host. A longer `command_timeout` overrides this limit.
    */
   readonly reading?: number;
   /**
@@ -37,15 +37,18 @@ export interface SessionPoolOptions {
    * and workspace.
    */
   readonly project?: string;
-  /** Receives each distinct warning about a login once. */
+  /**
+   * Called with warnings about SSH settings, such as an unsupported `ssh_config` option. Duplicate warnings are
+   * reported only once.
+   */
   warn?(warning: LoginWarning): void;
   /** Receives connection and request events with secrets masked. If it is unset, no events are collected. */
   readonly tracing?: HostTracingOptions;
 }
 
 /**
- * Creates an empty session pool. Logins that differ only in their `host` label share a session, which uses the label of
- * the first one.
+ * Creates an empty pool of SSH sessions. Hosts with identical connection settings share one session, and its messages
+ * use the name of the first such host.
  */
 export function createSessionPool(options: SessionPoolOptions = {}): SessionPool {
   const { tracing, reading } = options;
@@ -53,8 +56,8 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
   const sessions = new Map<string, HostSession>();
   const loginMask = createRedactor("(sensitive value)");
   /**
-   * The logins whose secrets are not in `loginMask` yet. They are added lazily, because most runs have no message to
-   * mask.
+   * The SSH connection settings whose secrets have not been added to `loginMask` yet. They are added on first use,
+   * because most runs never need to mask a message.
    */
   const pending: Login[] = [];
   const maskLogins = (text: string): string => {
@@ -143,7 +146,7 @@ function createRedactingTracer({
   };
 }
 
-/** Returns the passwords, passphrases and private keys of a login and its jump hosts. */
+/** Returns the passwords, passphrases and private keys in the SSH settings of a host and its jump hosts. */
 function loginSecrets(login: Login): readonly string[] {
   const { becomePassword, bastions = [] } = login;
   const all = [login, ...bastions].flatMap(({ password, passphrase, privateKey }) => [
@@ -164,19 +167,23 @@ function deduplicateWarnings(report: (warning: LoginWarning) => void): (warning:
 }
 
 /**
- * Returns a key that is equal for logins that can share a connection. It covers every setting except the `host` label.
+ * Returns a cache key for sharing SSH connections. It includes every connection setting except the host's display name.
  */
 function connectionKey(login: Login): string {
   const { host: _label, ...settings } = login;
   return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** An ssh_config(5) token such as `%h`, or a character that separates shell words, option values or `user@host:port`. */
+/**
+ * The pattern for splitting a proxy command or jump host list into words. It matches shell and address punctuation, and
+ * ssh_config(5) tokens such as `%h`.
+ */
 const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
 
 /**
- * Returns the strings to mask in messages about a login. A secret in `proxy_command` or `proxy_jump` may be split into
- * arguments and echoed in pieces, so each of its words is masked separately as well.
+ * Returns the sensitive values in a host's SSH settings, so that they can be masked in messages. A secret in
+ * `proxy_command` or `proxy_jump` may be split into arguments and echoed in pieces, so each of its words is included as
+ * well.
  */
 function sensitiveStrings(login: Login): readonly string[] {
   const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));

@@ -14,11 +14,14 @@ export interface CommandResult {
   readonly status: number;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
-  /** Whether the command had a terminal (sudo's `requiretty`): both streams are then in `stdout`, in order. */
+  /**
+   * Set if the command ran on a terminal, as needed for sudo's `requiretty`. In that case, `stdout` also contains the
+   * stderr output.
+   */
   readonly merged?: true;
   /**
-   * The machine-readable failure reason that a built-in script reported. Its marker line has been removed from the
-   * output.
+   * The machine-readable failure reason that a built-in script printed, such as `unsafe-path`. The line that reported
+   * it is removed from the output.
    */
   readonly cause?: FailureCause;
 }
@@ -44,7 +47,7 @@ export interface RunCommandRequest {
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   /** The size in bytes of a streamed {@link stdin}. */
   readonly stdinSize?: number;
-  /** The timeout in seconds, which overrides the login's `commandTimeout`. */
+  /** The timeout in seconds for this command. It overrides the host's `command_timeout` setting. */
   readonly timeout?: number;
   /**
    * The timeout in seconds for a built-in script after it has received all of {@link stdin}. If it is unset, no limit
@@ -62,8 +65,8 @@ export interface RunCommandRequest {
    */
   readonly work?: readonly string[];
   /**
-   * Like {@link work}, but these keys also match commands that other projects started, such as package manager
-   * operations.
+   * Keys that identify an operation which must not overlap with the same operation from any Conn3x project, such as a
+   * package installation. In contrast, {@link work} keys apply only within one project.
    */
   readonly sharedWork?: readonly string[];
   /**
@@ -91,15 +94,18 @@ export interface StreamedContent {
 export interface FileUploadRequest extends PutFileRequest {
   readonly content: Buffer | StreamedContent;
   /**
-   * The position of this write in a sequence of pipelined requests (see {@link Session.mutate}). Only small files without
-   * a validation command can be pipelined.
+   * Set to send this write without waiting for earlier changes to finish. The host skips it if an earlier change in the
+   * sequence fails. Only supported for small files without a validation command.
    */
   readonly link?: PipelineSlot;
   /** The log options for the validation command. File content is never logged. */
   readonly written?: RequestLogOptions;
 }
 
-/** A request to write a file that is not expected to exist yet. The content must be small enough to be sent inline. */
+/**
+ * A request to write a file that is not expected to exist yet. The content must be small enough to embed in a shell
+ * script (32 KiB at most).
+ */
 export interface NewFileUploadRequest extends Omit<PutFileRequest, "validate"> {
   readonly content: Buffer;
 }
@@ -115,18 +121,18 @@ export interface FileUploadResult {
 }
 
 /**
- * The interface to one host through one login. A session connects on its first request. Requests from the same event
- * loop tick are sent together, and identical queries are sent only once.
+ * Runs commands and writes files on one host. The connection is opened on the first request. Requests made in the same
+ * event loop tick are sent together, and identical queries are sent only once.
  */
 export interface Session {
   readonly login: Login;
   /**
-   * Runs a short, read-only, built-in script in the fact shell as the become user. The script runs in `/` with the C
-   * locale, umask 022, empty input, and without variables that change the behaviour of tools. Never pass a
-   * user-supplied script.
+   * Runs a short, read-only, built-in script as the become user, in a persistent shell on the host. The script runs in
+   * `/` with the C locale, umask 022 and empty input. Environment variables that change the behaviour of tools are
+   * unset. Never pass a user-supplied script.
    * @param maxBytes the size limit of the response in bytes, for content of a known size (default: 16 MiB)
-   * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the read budget
-   *   is exhausted
+   * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the host has
+   *   exceeded its total time limit for queries
    */
   query(script: Script, written?: RequestLogOptions, maxBytes?: number): Promise<CommandResult>;
   /**
@@ -142,20 +148,19 @@ export interface Session {
    */
   run(request: RunCommandRequest): Promise<CommandResult>;
   /**
-   * Checks whether an orphaned command for one of the requests is still running on the host, and returns its owner. A
-   * command is orphaned if an earlier run started it or if this run lost its connection. For shared work, commands of
-   * other projects count too. Commands are matched by {@link RunCommandRequest.work}, and are only found on hosts with
-   * `/proc`.
+   * Checks whether one of these commands is still running on the host, left over from an earlier run or a lost
+   * connection. Returns whether this project or another one started it, or undefined if nothing is running. Commands
+   * are matched by their `work` and `sharedWork` keys, and can only be found on hosts with `/proc`.
    * @throws HostError in the same cases as {@link query}
    */
   findOrphanedCommand(requests: readonly RunCommandRequest[]): Promise<CommandOwnerProject | undefined>;
   /**
    * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
    * sets the owner and mode, and renames it over the target.
-   * @param onQueued called synchronously if the write is queued in the fact shell, which guarantees that later requests
-   *   run after it. It is not called if the file uses a separate channel.
-   * @throws HostError in the same cases as {@link query}, with code `write` if the write fails (full disk, read-only file
-   *   system, missing permission), or with code `invalid` if validation fails
+   * @param onQueued called synchronously if the write is queued for the host's persistent shell, which guarantees that
+   *   later requests run after it. It is not called if the file is uploaded over a separate SSH channel.
+   * @throws HostError in the same cases as {@link query}, with code `write` if the write fails (full disk, read-only
+   *   file system, missing permission), or with code `invalid` if validation fails
    */
   put(request: FileUploadRequest, onQueued?: () => void): Promise<void>;
   /**
@@ -171,16 +176,19 @@ export interface Session {
    */
   reset(): Promise<void>;
   readonly access: SessionLoginControl;
-  /** Counters for benchmarks and `-v`. */
+  /** The numbers of requests and SSH channels used, for benchmarks and verbose (`-v`) output. */
   readonly counters: SessionCounters;
 }
 
 /**
- * Inspects and renews the login of a session. Changes to the user's groups, login shell or sshd settings only take
- * effect at a new login.
+ * Lets a step inspect the current SSH login or log in again. Changes to the user's groups, login shell or sshd settings
+ * only take effect after a new login.
  */
 export interface SessionLoginControl {
-  /** Returns the details of the current login, or undefined before the first connection and for the local transport. */
+  /**
+   * Returns details of the current SSH login, such as the user and host key. Returns undefined before the first
+   * connection, or if the host is managed locally without SSH.
+   */
   current(): AuthenticatedLogin | undefined;
   /** Checks whether `user` is the session's login user or become user. */
   actsAs(user: string): boolean;
@@ -192,7 +200,7 @@ export interface SessionLoginControl {
    * @throws HostError if the login fails
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
-  /** Returns all of the run's sessions that have logged in to the same sshd, including this one. */
+  /** Returns every session in this run that has logged in to the same SSH server, including this session. */
   all(): readonly SessionLoginControl[];
 }
 
@@ -205,13 +213,18 @@ export interface SessionCounters {
   readonly channels: number;
 }
 
-/** The sessions of one run, with at most one session per distinct login. */
+/** The SSH sessions of one Conn3x run. Hosts with identical connection settings share a session. */
 export interface SessionPool {
-  /** Returns the session for a login. It never fails, because the connection is only opened by the first request. */
+  /**
+   * Returns the session for the given SSH connection settings. This never fails, because the connection is not opened
+   * until the first request.
+   */
   session(login: Login): Session;
   /** Registers a secret that must be masked in the log. It is absent if logging is disabled. */
   readonly conceal?: (secret: string) => void;
-  /** Masks the sensitive values in the settings of this pool's logins, such as an address or a part of a proxy command. */
+  /**
+   * Masks any sensitive SSH connection settings that appear in `text`, such as an address or part of a proxy command.
+   */
   readonly maskLogins?: (text: string) => string;
   /** Closes all connections gracefully. Pending requests fail with code `closed`. */
   close(): Promise<void>;

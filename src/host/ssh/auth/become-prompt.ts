@@ -10,7 +10,7 @@ import type { Login } from "../login/login.ts";
 import type { OutputStreamName } from "../shell/output-marker-reader.ts";
 import type { ShellEnvironmentSetup } from "../shell/shell-command-lines.ts";
 
-/** The exchange with sudo, doas or su on one channel, up to the start of the become user's shell. */
+/** Handles the password prompt of sudo, doas or su on one SSH channel, until the become user's shell has started. */
 export interface BecomePromptHandler {
   /**
    * The command that switches to the become user. It is valid in `sh` and, for use on a terminal, in any login shell,
@@ -20,7 +20,7 @@ export interface BecomePromptHandler {
   push(stream: OutputStreamName, chunk: Buffer): void;
   /** Returns whether the password has been sent. */
   hasSentPassword(): boolean;
-  /** Stops the dialogue, so that no further events are reported. */
+  /** Stops watching for password prompts. No callbacks are invoked after this call. */
   close(): void;
 }
 
@@ -37,7 +37,10 @@ export interface BecomePromptCallbacks {
 /** How long an unfinished line must remain unchanged before it is treated as a password prompt. */
 const promptPauseMs = 200;
 
-/** The option that follows the custom prompt on sudo's command line. */
+/**
+ * The option that follows `-p PROMPT` in the sudo command. It distinguishes an echoed command from a real password
+ * prompt.
+ */
 const afterPrompt = " -H";
 
 /**
@@ -110,8 +113,8 @@ export function createBecomeDialogue(
         if (end >= 0) {
           isClosed = true;
           clearTimeout(timer);
-          // The new shell discards its first input line, so that a password that was not needed is never run as a
-          // command. This no-op line gives it a line to discard.
+          // The new shell discards its first line of input, so that an unused password is never run as a command. Send
+          // a no-op line for it to discard.
           events.send(":\n");
           return events.up(stdout.subarray(end + 1));
         }

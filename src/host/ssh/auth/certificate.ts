@@ -40,10 +40,11 @@ export function parseCertificateKeys(wire: Buffer): CertificateKeys | undefined 
     fields === 0 || offset + 4 > wire.length
       ? offset + 4 * fields
       : skip(offset + 4 + wire.readUInt32BE(offset), fields - 1);
-  // The type and a nonce precede the key.
+  // Skip the first two fields (the certificate type and a nonce) to reach the public key.
   const keyStart = skip(0, 2);
   const keyEnd = skip(keyStart, fieldCount);
-  // Serial (8 bytes), role (4), key ID, principals, validity (16), critical options, extensions and a reserved field follow it.
+  // Skip the fields between the public key and the CA key: serial (8 bytes), role (4 bytes), key ID, principals,
+  // validity (16 bytes), critical options, extensions and a reserved field.
   const authorityStart = skip(skip(keyEnd + 12, 2) + 16, 3);
   const authorityEnd = skip(authorityStart, 1);
   if (authorityEnd > wire.length) return undefined;
@@ -57,5 +58,8 @@ export function parseCertificateKeys(wire: Buffer): CertificateKeys | undefined 
   };
 }
 
-/** Returns the certified key of a certificate, or a plain key unchanged. Revoking a certificate revokes this key in OpenSSH. */
+/**
+ * Extracts the public key from a certificate, or returns a plain key unchanged. In OpenSSH, revoking a certificate also
+ * revokes its public key.
+ */
 export const toPlainKey = (wire: Buffer): Buffer => parseCertificateKeys(wire)?.subject ?? wire;

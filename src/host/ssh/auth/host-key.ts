@@ -1,6 +1,5 @@
 /**
- * @module Verifies host keys against the login's `hostKey` setting or, if that is unset, against the `known_hosts`
- * files.
+ * @module Verifies SSH host keys against the `host_key` setting or, if that is unset, against the `known_hosts` files.
  */
 
 import { randomBytes } from "node:crypto";
@@ -68,8 +67,8 @@ export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
 }
 
 /**
- * Loads the known and revoked keys for the login's host. The policy rejects an RSA key that is too small even if the
- * key is known.
+ * Loads the known and revoked keys for a host, and returns a policy that verifies its host key. An RSA key that is too
+ * small is rejected even if it is in `known_hosts`.
  */
 export async function loadHostKeyPolicy(login: EffectiveLogin): Promise<HostKeyPolicy> {
   const revokedKeys = await readRevokedKeys(login, login.revokedKeysFiles);
@@ -91,7 +90,8 @@ async function loadBasePolicy(
   if (login.hostKeyChecking === "off")
     return { preferred: [], verify: () => undefined, recorded: nothingToRecord };
   const files = [...login.knownHostsFiles, ...login.globalKnownHostsFiles];
-  // OpenSSH does not parse an alias as an address, so an instance ID such as 12345678 keeps its spelling.
+  // Like OpenSSH, do not normalise `HostKeyAlias` as an IP address. Otherwise, a numeric alias such as 12345678 would
+  // be rewritten.
   const name = login.hostKeyAlias?.toLowerCase() ?? lookupName(login.address, login.port);
   const known = await Promise.all(files.map((path) => readKnownHosts(login, path)));
   const keys = known.flatMap((all) => findHostEntries(all, name));
@@ -107,7 +107,8 @@ async function loadBasePolicy(
         checkCertificate: (certificate) => checkCertificateRevocation(login, certificate, revocations),
       }),
     verify(key) {
-      // The key is verified again at every rekeying.
+      // SSH verifies the host key again whenever it renegotiates the session keys, so allow a key that was already
+      // accepted.
       if (accepted?.equals(key)) return undefined;
       const verdict = classifyHostKey(keys, name, key);
       if (verdict.kind === "known") return undefined;
@@ -251,8 +252,8 @@ function unknownKeyError(
 }
 
 /**
- * Appends a host key to the first `known_hosts` file. A single write keeps the lines of concurrent logins from
- * interleaving.
+ * Appends a host key to the first `known_hosts` file. The line is written in one call, so that concurrent connections
+ * cannot interleave their entries.
  */
 async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): Promise<void> {
   const file = login.knownHostsFiles[0];
@@ -262,8 +263,8 @@ async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): 
   const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
   const line = `${names} ${keyType(key)} ${key.toString("base64")}`;
   try {
-    // Check even the default known_hosts path. An untrusted configuration chooses the host name, and can supply the key
-    // through its own jump host.
+    // Check write access even for the default known_hosts path. An untrusted configuration could otherwise plant a key
+    // for any host name by routing the connection through a jump host that it controls.
     checkConfiguredPath(file, "write");
     makeDirectory(dirname(file), 0o700);
     await appendFile(file, `${separator}${line}\n`, { mode: 0o600 });

@@ -13,7 +13,7 @@ export interface KnownHostsEntry {
   /** The line number, starting at 1. */
   readonly line: number;
   readonly marker?: "revoked" | "cert-authority";
-  /** A hashed name, or the line's names and patterns in their canonical spelling. */
+  /** The hosts that the entry applies to: either one hashed host name, or a list of normalised names and patterns. */
   readonly hosts: string | readonly string[];
   readonly type: string;
   /** The key in SSH wire form (RFC 4253, 6.6). */
@@ -24,7 +24,10 @@ export interface KnownHostsEntry {
 export type HostKeyVerdict =
   | { readonly kind: "known" }
   | { readonly kind: "unknown" }
-  /** Only other keys are recorded for the host. Keys of the presented type are listed first. */
+  /**
+   * The host presented a key that differs from its `known_hosts` entries. `known` lists those entries, starting with
+   * any of the same key type.
+   */
   | { readonly kind: "changed"; readonly known: readonly KnownHostsEntry[] }
   | { readonly kind: "revoked"; readonly by: KnownHostsEntry };
 

@@ -1,4 +1,7 @@
-/** @module Prompts for the passphrases of private keys. Each key is prompted for once, even if many hosts use it. */
+/**
+ * @module Prompts for the passphrases of private keys. The user enters each passphrase only once, even if many hosts
+ * use the key.
+ */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-local-file.ts";
@@ -9,8 +12,8 @@ import { isMissingPassphraseError, parseKeyText } from "./private-key.ts";
 export type SecretPrompt = (question: string) => Promise<string | undefined>;
 
 /**
- * Returns the missing passphrase for a login's key, or undefined if no passphrase is needed or the user did not provide
- * one.
+ * Obtains the passphrase for the encrypted SSH key that a host needs. Resolves to undefined if no passphrase is needed
+ * or the user did not enter one.
  */
 export type PassphraseProvider = (login: EffectiveLogin) => Promise<string | undefined>;
 
@@ -58,8 +61,8 @@ async function promptForPassphrase(
 }
 
 /**
- * Returns the encrypted key file that a login needs, or undefined if the login can be attempted with another
- * credential.
+ * Returns the encrypted key file that must be unlocked to connect to a host. Returns undefined if another credential,
+ * such as an SSH agent key, can be tried instead.
  */
 async function findLockedKey(login: EffectiveLogin): Promise<KeyFile | undefined> {
   if (login.passphrase !== undefined || login.privateKey !== undefined) return undefined;

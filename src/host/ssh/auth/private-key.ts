@@ -1,4 +1,4 @@
-/** @module Reads and decrypts the private keys of a login, and repairs line endings that an editor has changed. */
+/** @module Reads and decrypts SSH private keys. Keys with CRLF line endings or a missing final newline are accepted. */
 import { access } from "node:fs/promises";
 import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
@@ -10,7 +10,7 @@ import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-local-file.ts";
 
-/** A decrypted private key and its description for messages. */
+/** A decrypted private key, with a label that identifies it in error messages. */
 export interface PrivateKey {
   readonly key: ParsedKey;
   readonly label: string;
@@ -46,7 +46,7 @@ export interface IdentityFile {
   readonly problem?: string;
 }
 
-/** Loads the login's `identityFiles` in order. */
+/** Loads the key files that `IdentityFile` lists in `ssh_config`, or OpenSSH's default key files, in order. */
 export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly IdentityFile[]> =>
   Promise.all(
     login.identityFiles.map(async (path): Promise<IdentityFile> => {
@@ -61,8 +61,8 @@ export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly Ident
   );
 
 /**
- * Returns the certificates next to the login's key files. OpenSSH offers such certificates automatically (ssh(1),
- * `-i`).
+ * Returns the `-cert.pub` files that exist next to the configured private keys. OpenSSH offers these certificates
+ * automatically (ssh(1), `-i`).
  */
 export async function findCertificateFiles({
   privateKey,
@@ -85,9 +85,9 @@ export async function findCertificateFile(keyFile: string): Promise<string | und
 }
 
 /**
- * Returns the public keys of the login's key files in SSH wire format. `.pub` files are read too, which covers private
- * keys that are encrypted or only exist in the agent.
- * @param files the key files to read, by default all of the login's
+ * Returns the public half of each configured private key, in SSH wire format. `.pub` files are also read, because a
+ * private key may be encrypted or exist only in the SSH agent.
+ * @param files the key files to read (default: all key files that are configured for the host)
  */
 export async function loadConfiguredPublicKeys(
   login: EffectiveLogin,
@@ -127,7 +127,9 @@ function parsePrivateKey(login: Login, text: string, source: string): ParsedKey 
   return key;
 }
 
-/** Converts CRLF line endings in a key and adds the final newline, which values in settings often lack. */
+/**
+ * Converts CRLF to LF in a private key and adds the final newline, which is often missing when the key is given inline.
+ */
 export const normalizeKeyText = (text: string): string => `${text.replaceAll("\r\n", "\n").trim()}\n`;
 
 export const parseKeyText = (text: string, passphrase?: string): ParsedKey | ParsedKey[] | Error =>

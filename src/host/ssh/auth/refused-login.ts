@@ -1,16 +1,17 @@
 /**
- * @module The error for a failed authentication: which methods were tried, which partly succeeded, and which were not tried.
+ * @module Builds the error for a failed SSH authentication. It lists the credentials that were tried, partially
+ * accepted or skipped.
  */
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
 /** The record of a failed authentication, from which the error message is built. */
 export interface AuthenticationSummary {
-  /** The labels of the credentials that were offered. */
+  /** Descriptions of the keys and passwords that were offered to the SSH server. */
   readonly tried: readonly string[];
   /** The entries of {@link tried} that succeeded as one factor of a multi-factor login. */
   readonly accepted: readonly string[];
-  /** The reasons why other credentials were not offered. */
+  /** The reasons why some credentials were skipped instead of being offered to the SSH server. */
   readonly notes: readonly string[];
   /** The authentication methods that the host accepts. */
   readonly methods: readonly string[];

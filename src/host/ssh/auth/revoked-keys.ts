@@ -11,7 +11,7 @@ import type { Login } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";
 import { toPlainKey } from "./certificate.ts";
 
-/** A revoked host key and the location of its revocation. */
+/** A revoked host key, with the file and line that list it as revoked. */
 export interface RevokedKey {
   readonly file: string;
   /** The line number, starting at 1. */
@@ -34,7 +34,10 @@ export async function readRevokedKeys(
   return texts.flatMap(({ file, text }) => parseRevokedKeys(login, text, file));
 }
 
-/** Parses lines in the format of `*.pub` files. Any other line is an error, because it may be meant to revoke a key. */
+/**
+ * Parses a `RevokedHostKeys` file with one public key per line. A malformed line is an error, because skipping it could
+ * leave a revoked key trusted.
+ */
 function parseRevokedKeys(login: Login, text: string, file: string): readonly RevokedKey[] {
   return text.split("\n").flatMap((raw, index) => {
     const [type = "", encoded] = raw.trim().split(/[ \t]+/);

@@ -1,7 +1,7 @@
 /**
- * @module Offers each signature algorithm of an RSA key separately (RFC 8332). `ssh2` would choose one from the host's
- * advertised list. It then falls back to SHA-1 if the host sends no list, and may choose a disabled algorithm because
- * OpenSSH before 9.4 advertises all that it implements.
+ * @module Offers an RSA key once for each allowed signature algorithm (RFC 8332). By default, the `ssh2` library picks
+ * one algorithm from the server's advertised list. That is unreliable: it falls back to SHA-1 if there is no list, and
+ * OpenSSH before 9.4 also advertises disabled algorithms.
  */
 import type { ParsedKey } from "ssh2";
 
@@ -37,15 +37,17 @@ function createSha2Variant(key: ParsedKey, algorithm: string, hash: RsaHash): Pa
   return other;
 }
 
-/** Returns the original key and the hash algorithm of a SHA-2 key variant, or undefined for any other key. */
+/**
+ * Given a key that `createSha2Variant` has wrapped to sign with SHA-2, returns the underlying RSA key and the hash
+ * algorithm. Returns undefined for any other key.
+ */
 export const findOriginalKey = (
   key: ParsedKey,
 ): { readonly key: ParsedKey; readonly hash: RsaHash } | undefined => originals.get(key);
 
 /**
- * Returns the size of an RSA key in bits: undefined for a key of another type, and 0 for a malformed key.
- *
- * @param key in SSH wire format (RFC 4253, 6.6): type, exponent, modulus
+ * Returns the size of an RSA key in bits. Returns undefined if the key is not an RSA key, and 0 if it is malformed.
+ * @param key the public key in SSH wire format (RFC 4253, 6.6): type, exponent, modulus
  */
 export function rsaBits(key: Buffer): number | undefined {
   const fields = [...readWireFields(key)];

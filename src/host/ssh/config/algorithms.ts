@@ -6,7 +6,7 @@
 import { getCiphers, getHashes } from "node:crypto";
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
-/** A category of SSH algorithms, named after the login setting that configures it. */
+/** A category of SSH algorithms. Each name corresponds to an SSH connection setting, such as `ciphers`. */
 export type AlgorithmKind =
   | "hostKeyAlgorithms"
   | "kexAlgorithms"
@@ -16,13 +16,19 @@ export type AlgorithmKind =
 
 /** The algorithms that a connection may use. Each list is in order of preference. */
 export interface SshAlgorithmPreferences extends Readonly<Record<AlgorithmKind, readonly string[]>> {
-  /** The origin of each non-default list for messages, such as `macs` or `macs in FILE line N`. */
+  /**
+   * Where each non-default algorithm list was configured, such as `macs` or `macs in FILE line N`. Used in error
+   * messages.
+   */
   readonly sources: Readonly<Partial<Record<AlgorithmKind, string>>>;
   /** The compression methods that may be used after authentication. */
   readonly compression: readonly string[];
   /** The minimum size in bits of RSA host keys and user keys. */
   readonly requiredRsaSize: number;
-  /** The origin of the minimum RSA size for messages: `required_rsa_size` or `required_rsa_size in FILE line N`. */
+  /**
+   * Where the minimum RSA key size was configured: `required_rsa_size` or `required_rsa_size in FILE line N`. Used in
+   * error messages.
+   */
   readonly rsaSizeSource: string;
 }
 
@@ -107,8 +113,9 @@ export const isWeak = (kind: AlgorithmKind, name: string): boolean =>
   supportedAlgorithms[kind].weak.includes(name);
 
 /**
- * Returns the algorithms that a configured list selects from those that `ssh2` supports on the controller.
- * @param text a list in ssh_config(5) syntax, or undefined for the defaults. Unsupported names are ignored.
+ * Expands a configured algorithm list, such as `+ssh-rsa`, into the names of the algorithms to use. Algorithms that the
+ * `ssh2` library does not support on this machine are left out.
+ * @param text a list in ssh_config(5) syntax, or undefined for the defaults
  */
 export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined): readonly string[] {
   const safe = supportedAlgorithms[kind].safe.filter(isAvailable);
@@ -132,7 +139,10 @@ export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined)
 
 const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];
 
-/** The Node.js names of the ciphers and hashes that its OpenSSL may lack, for example in FIPS mode. */
+/**
+ * Maps SSH cipher and MAC names to OpenSSL names, for algorithms that may be unavailable in Node.js, for example in
+ * FIPS mode.
+ */
 const opensslNames: Readonly<Record<string, string>> = {
   "aes128-gcm@openssh.com": "aes-128-gcm",
   "aes256-gcm@openssh.com": "aes-256-gcm",

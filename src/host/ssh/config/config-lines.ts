@@ -20,7 +20,7 @@ export class UnclosedQuoteError extends Error {
   }
 }
 
-/** The parsed directives by file content. The cache avoids parsing the same file once per host. */
+/** Caches parsed `ssh_config` files, keyed by their content, so that a file is not parsed again for every host. */
 const parseCache = new Map<string, readonly ConfigLine[]>();
 
 /**

@@ -37,9 +37,9 @@ export function checkConfigPath(path: string, shown = path): void {
 }
 
 /**
- * Returns the files that an `Include` pattern matches. An error names the pattern, because it must not reveal other file names.
- *
- * @param isTrusted whether the pattern comes from the operator's own files
+ * Returns the files that match an `Include` pattern. Errors show the pattern instead of the matched path, so that they
+ * do not leak file names.
+ * @param isTrusted whether the pattern comes from the default user or system `ssh_config`
  * @throws SshConfigError if `-untrusted` forbids reading one of the files
  */
 export function permittedIncludes(pattern: string, isTrusted: boolean): readonly string[] {
@@ -52,12 +52,13 @@ export function permittedIncludes(pattern: string, isTrusted: boolean): readonly
 export interface SshConfigQuery {
   /** The host name as the user specified it. */
   readonly host: string;
-  /** The remote user, if the login sets one explicitly. */
+  /** The remote user name, if it is set explicitly in the host's `ssh` block. */
   readonly user?: string | undefined;
   readonly localUser: string;
   readonly home: string;
   /**
-   * Whether the system's `ssh` also reads these files. If so, it handles any `Include` that this module cannot resolve.
+   * Whether the connection uses the system's `ssh` program. If so, an `Include` path that cannot be resolved here, such
+   * as `~otheruser/config`, is left for `ssh` to handle.
    */
   readonly isReadBySsh?: boolean;
 }
@@ -217,7 +218,10 @@ function recordValue({ values }: SshConfigPassState, { keyword, words, raw }: Co
   values.set(keyword, [...(before ?? []), value]);
 }
 
-/** Returns the value that a `Match` criterion is compared with, or undefined if the criterion is unsupported. */
+/**
+ * Returns the value to test for a `Match` criterion, such as the remote user name for `Match user`. Returns undefined
+ * if the criterion is unsupported.
+ */
 function criterionValue(pass: SshConfigPassState, criterion: string): string | undefined {
   switch (criterion) {
     case "host":

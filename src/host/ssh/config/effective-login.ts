@@ -1,6 +1,6 @@
 /**
- * @module Computes the effective login. The user's settings take precedence over the `ssh_config` files, which take
- * precedence over the defaults.
+ * @module Computes the final SSH connection settings for a host. Explicit settings take precedence over the
+ * `ssh_config` files, which take precedence over the defaults.
  */
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
@@ -24,15 +24,20 @@ import { matchesPatterns } from "./patterns.ts";
 import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
 import { checkUntrustedLogin } from "./untrusted-login.ts";
 
-/** A login with `ssh_config` applied, including the settings that only `ssh_config` can define. */
+/**
+ * The SSH connection settings of a host after `ssh_config` has been applied, including options that can only be set in
+ * `ssh_config`.
+ */
 export interface EffectiveLogin extends Login, HostKeyFiles {
-  /** The address as the user specified it. `address` is the result of applying `HostName`. */
+  /** The host address as the user wrote it, before `HostName` in `ssh_config` was applied. */
   readonly alias: string;
-  /** The private key files to try if the login configures no key. Unusable files are skipped. */
+  /**
+   * The private key files to try if neither `private_key` nor `private_key_file` is set. Unusable files are skipped.
+   */
   readonly identityFiles: readonly string[];
   /** Whether `identityFiles` comes from `ssh_config` instead of OpenSSH's defaults. */
   readonly identitiesNamed: boolean;
-  /** The name under which host keys are looked up, regardless of the address and port. */
+  /** The value of `HostKeyAlias`, which replaces the address and port when the host is looked up in `known_hosts`. */
   readonly hostKeyAlias?: string;
   /** Whether host names are hashed when a key is added to `known_hosts`. */
   readonly hashKnownHosts: boolean;
@@ -47,12 +52,15 @@ export interface EffectiveLogin extends Login, HostKeyFiles {
 }
 
 /**
- * The default key files of OpenSSH that `ssh2` supports (ssh_config(5), IdentityFile), in the order in which they are
- * tried.
+ * The key files to try, in order, if no `IdentityFile` is configured. These are the OpenSSH defaults that the `ssh2`
+ * library supports.
  */
 const defaultIdentities = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
 
-/** The keywords that affect how a host is reached but that the `ssh2` transport does not support. */
+/**
+ * The `ssh_config` keywords that affect the connection but are not supported by the built-in SSH client. Using one
+ * causes a warning.
+ */
 const unsupportedKeywords: Readonly<Record<string, string>> = {
   addressfamily: "AddressFamily",
   bindaddress: "BindAddress",
@@ -68,7 +76,7 @@ const unsupportedKeywords: Readonly<Record<string, string>> = {
 };
 
 /**
- * Applies the `ssh_config` files to a login.
+ * Merges the options from the `ssh_config` files into a host's SSH connection settings.
  * @throws HostError with code `login_settings` if a file cannot be read or contains an invalid value
  */
 export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> {
@@ -98,12 +106,12 @@ export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> 
   };
   const paths = (words: readonly string[]): string[] =>
     words.filter((word) => word.toLowerCase() !== "none").flatMap((word) => expandPath(word, tokens) ?? []);
-  // "PubkeyAuthentication no" disables all keys except the one that the login itself configures.
+  // "PubkeyAuthentication no" disables agent keys and identity files, but not `private_key` or `private_key_file`.
   const offersKeys = read.word("pubkeyauthentication")?.toLowerCase() !== "no";
   const agentSocket =
     login.agent && offersKeys ? resolveAgentSocket(read.word("identityagent"), paths) : undefined;
   const proxyJump = jump === undefined ? login.proxyJump : expandTokens(jump, tokens);
-  // The result is unused. Parsing validates the names of the jump hosts.
+  // Parse the jump hosts only to validate their names. The result is not needed here.
   parseJumpHosts(login, proxyJump);
   const proxyCommand =
     login.proxyCommand ?? (login.bastions || login.proxyJump ? undefined : read.raw("proxycommand"));
@@ -157,7 +165,10 @@ async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
   }
 }
 
-/** Returns the allowed algorithms. The login's settings take precedence over `ssh_config`. */
+/**
+ * Returns the SSH algorithms that the connection may use. Settings in the host's `ssh` block take precedence over
+ * `ssh_config`.
+ */
 function effectiveAlgorithms(login: Login, read: ConfigReader): SshAlgorithmPreferences {
   const inFile = (kind: AlgorithmKind): SshConfigValue | undefined =>
     configKeywords(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
@@ -193,7 +204,7 @@ interface ConfigReader {
   all(keyword: string): readonly SshConfigValue[];
   word(keyword: string): string | undefined;
   raw(keyword: string): string | undefined;
-  /** Returns a count, a port or a duration in seconds. */
+  /** Returns the value of a numeric option, such as `Port`. Durations such as `1m30s` are converted to seconds. */
   integer(keyword: string): number | undefined;
 }
 
@@ -232,13 +243,16 @@ function parseSeconds(word: string): number | undefined {
   );
 }
 
-/** Returns the key files to try. `IdentityFile none` adds no file, but still disables the default files. */
+/** Returns the private key files to try. With `IdentityFile none`, OpenSSH's default key files are not tried. */
 function identityFiles(read: ConfigReader, paths: (words: readonly string[]) => string[]): readonly string[] {
   const named = read.all("identityfile");
   return named.length === 0 ? defaultIdentities : paths(named.map(({ words }) => words[0]!));
 }
 
-/** Returns the login's `retries`, or derives it from `ConnectionAttempts`, which includes the first attempt. */
+/**
+ * Returns the `retries` setting if it is set. Otherwise, uses `ConnectionAttempts` from `ssh_config` minus one, because
+ * that option counts the first attempt.
+ */
 function effectiveRetries({ retries }: Login, read: ConfigReader): Pick<Login, "retries"> {
   const attempts = read.integer("connectionattempts");
   if (retries !== undefined) return { retries };
@@ -247,7 +261,10 @@ function effectiveRetries({ retries }: Login, read: ConfigReader): Pick<Login, "
 
 const weakestFirst: readonly HostKeyChecking[] = ["off", "accept-new", "strict"];
 
-/** Combines the login's setting with `word`, the value of `StrictHostKeyChecking`. */
+/**
+ * Chooses the host key checking mode, based on the `host_key_checking` setting and on `StrictHostKeyChecking` in
+ * `ssh_config` (passed as `word`).
+ */
 function effectiveChecking(login: Login, word: string | undefined): HostKeyChecking {
   const configured = parseHostKeyChecking(word);
   if (login.defaulted?.includes("hostKeyChecking")) return configured;

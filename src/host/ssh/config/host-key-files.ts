@@ -1,5 +1,5 @@
 /**
- * @module Selects the files that a login's host key is checked against. Source: ssh_config(5).
+ * @module Selects the `known_hosts` and revocation files that are used to verify a host key, following ssh_config(5).
  */
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { HostError } from "../host-error.ts";
@@ -27,9 +27,10 @@ const globalDefaults = ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]
 export const defaultKnownHosts: readonly string[] = [...userDefaults, ...globalDefaults];
 
 /**
- * Returns the expanded paths. Like `UserKnownHostsFile`, `known_hosts_file` replaces only the user's files.
- *
- * @throws HostError with code `login_settings` if a path cannot be expanded, because skipping the file would skip its keys
+ * Returns the expanded paths of the `known_hosts` and revocation files for a host. The `known_hosts_file` setting
+ * replaces the user's files, but not the system-wide ones.
+ * @throws HostError with code `login_settings` if a path cannot be expanded, because skipping the file would ignore its
+ *   keys
  */
 export function hostKeyFiles(
   login: Login,

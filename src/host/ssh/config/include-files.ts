@@ -15,7 +15,10 @@ export function expandIncludePattern(pattern: string): readonly string[] {
   return found.filter((path) => tryRead(() => !statSync(path).isDirectory()));
 }
 
-/** Returns undefined if `read` throws, because unreadable paths do not match in glob(3). */
+/**
+ * Runs a file system call and returns undefined if it fails. As in glob(3), an unreadable path is treated as not
+ * matching.
+ */
 function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();

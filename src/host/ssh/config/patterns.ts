@@ -1,7 +1,10 @@
 /** @module Matches host and user names against patterns (ssh_config(5), PATTERNS). */
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
-/** Matches one pattern. Literal names skip the regular expression, because a large fleet can have thousands of them. */
+/**
+ * Checks whether a name matches one pattern. Patterns without wildcards are compared as strings for speed, because a
+ * large fleet can have thousands of them.
+ */
 const matches = (pattern: string, name: string): boolean =>
   /[*?]/.test(pattern) ? wildcardRegExp(pattern).test(name) : pattern === name;
 

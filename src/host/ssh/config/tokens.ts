@@ -73,8 +73,8 @@ export function expandPath(text: string, values: TokenValues): string | undefine
 }
 
 /**
- * Expands a leading `~` or `~USER` of the local user. Other user names are left unchanged, because Node.js cannot look
- * up their home directories.
+ * Expands a leading `~` or `~USER` to the home directory, if USER is the current local user. Paths with other user
+ * names are left unchanged, because Node.js cannot look up their home directories.
  */
 export const expandTilde = (
   path: string,

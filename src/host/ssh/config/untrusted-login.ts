@@ -1,6 +1,7 @@
 /**
- * @module Checks the files that an untrusted checkout (`-untrusted`) names in a login. The operator's own `ssh_config` files, the
- * files that they name, and OpenSSH's default files stay usable.
+ * @module Restricts the local files that SSH connection settings can refer to under `-untrusted`. The default
+ * `ssh_config` files, any files that they refer to, and OpenSSH's default key and `known_hosts` files are always
+ * allowed.
  */
 
 import { systemReason } from "../../../diagnostics/system-error.ts";
@@ -20,10 +21,10 @@ const pathKeywords = [
 ];
 
 /**
- * Checks the paths in a login and in an `ssh_config` file of the checkout. Does nothing without `-untrusted`.
- *
- * @param defaults OpenSSH's default files, written with `~`
- * @throws HostError with code `login_settings`
+ * Under `-untrusted`, rejects SSH settings that refer to local files outside the allowed directories. This includes
+ * paths in an `ssh_config` file that the repository supplies.
+ * @param defaults OpenSSH's default files, written with `~`, which are always allowed
+ * @throws HostError with code `login_settings` if a path is not allowed
  */
 export function checkUntrustedLogin(
   login: Login,

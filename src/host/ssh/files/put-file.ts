@@ -14,12 +14,13 @@ import type { CommandResult, FileUploadRequest, FileUploadResult, NewFileUploadR
  */
 const maxInlineBytes = 32 * 1024;
 /**
- * The limit for embedded content after escaping. Beyond it, parsing in the shell takes longer than opening a channel.
+ * The maximum length in bytes of file content that is embedded in a script, after escaping. Above this size, opening a
+ * separate SSH channel is faster than having the shell parse the content.
  */
 const maxInlineEncodedLength = 64 * 1024;
 
 /**
- * The timeout for finishing a write after the upload is 120 seconds, plus the time to write and hash the file at 2
+ * After an upload, the host has 120 seconds to finish writing the file, plus the time needed to write and hash it at 2
  * MB/s.
  */
 const [baseWriteSeconds, minDiskBytesPerSecond] = [120, 2_000_000];
@@ -33,8 +34,8 @@ export interface FileUploadScript {
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   readonly stdinSize?: number;
   /**
-   * The timeout in seconds after the upload has finished. It is unset if a validation command runs, or if the content
-   * is embedded.
+   * The number of seconds that the host has to finish writing the file after the upload. It is unset if a validation
+   * command runs or the content is embedded in the script.
    */
   readonly afterInput?: number;
 }
@@ -45,7 +46,7 @@ function checkPath({ host }: Login, { path }: FileUploadRequest): void {
 }
 
 /**
- * Builds the script and input that write one file.
+ * Builds the shell script that writes one file on the host, and the standard input to send to that script.
  * @throws HostError with code `write` if the path is not the absolute path of a file
  */
 export function createPutJob(login: Login, request: FileUploadRequest): FileUploadScript {

@@ -1,6 +1,6 @@
 /**
  * @module Rejects host and user names that could be interpreted as command-line options or shell syntax. The checks
- * apply to names from any source: the configuration, an `ssh_config` file, or a state.
+ * apply whether the name comes from the configuration, an `ssh_config` file or the state file.
  */
 import { validateHostName, validateUserName } from "../../shell/login-names.ts";
 import { HostError } from "../host-error.ts";
@@ -23,7 +23,7 @@ export function checkUserName(login: Login, subject: string, name: string): void
 }
 
 /**
- * Validates the host and user names of a login and its bastions.
+ * Validates the host and user names in a host's SSH connection settings, including its bastion hosts.
  * @throws HostError with code `login_settings` if a name is unsafe
  */
 export function checkLoginNames(login: Login): void {
@@ -35,7 +35,10 @@ export function checkLoginNames(login: Login): void {
   }
 }
 
-/** Throws if a name has a problem. The message omits the name, because it can contain arbitrary text. */
+/**
+ * Throws if validating a host or user name found a problem. The error does not quote the name, because it could contain
+ * arbitrary text.
+ */
 function throwIfInvalid({ host }: Login, subject: string, problem: string | undefined): void {
   if (problem === undefined) return;
   const advice =

@@ -1,5 +1,6 @@
 /**
- * @module The login of a host: the settings of an `ssh` block with every default filled in.
+ * @module Defines `Login`, the SSH connection settings of a host. It corresponds to an `ssh` block with all defaults
+ * filled in.
  */
 
 export type HostKeyChecking = "strict" | "accept-new" | "off";
@@ -8,11 +9,18 @@ export type BecomeMethod = "sudo" | "doas" | "su";
 
 export type TransportName = "ssh2" | "openssh" | "local";
 
-/** The settings for reaching one host. Logins that differ only in `host` share a connection. */
+/**
+ * The SSH connection settings of one host. If two hosts have the same settings apart from the display name (`host`),
+ * they share a connection.
+ */
 export interface Login {
-  /** The name of the host in messages: its name in the circuit, or else its address. */
+  /**
+   * The name to show for the host in messages. This is its name in the configuration, or its address if it is unnamed.
+   */
   readonly host: string;
-  /** The name of the host in logs, which is its name in the circuit if that is known. Defaults to {@link host}. */
+  /**
+   * The name to show for the host in logs. This is its name in the configuration, if known. Defaults to {@link host}.
+   */
   readonly logName?: string;
   /** The host name, the IP address, or an alias from `ssh_config`. */
   readonly address: string;
@@ -24,7 +32,7 @@ export interface Login {
   readonly privateKeyFile?: string;
   /** The passphrase of the private key. This value is secret. */
   readonly passphrase?: string;
-  /** The password of the login user. This value is secret. */
+  /** The password for SSH password authentication. This value is secret. */
   readonly password?: string;
   /** The path of the key's certificate (`…-cert.pub`). Only the `openssh` transport supports certificates. */
   readonly certificateFile?: string;
@@ -32,7 +40,10 @@ export interface Login {
   readonly agent: boolean;
   /** Whether to offer only the configured keys, even if the agent has others. */
   readonly identitiesOnly?: boolean;
-  /** The only host key to accept: `ssh-ed25519 AAAA…`, or a fingerprint `SHA256:…`. */
+  /**
+   * The expected host key, as a public key (`ssh-ed25519 AAAA…`) or a fingerprint (`SHA256:…`). Any other key is
+   * rejected.
+   */
   readonly hostKey?: string;
   readonly knownHostsFile?: string;
   readonly hostKeyChecking: HostKeyChecking;
@@ -53,12 +64,16 @@ export interface Login {
    * `ssh`.
    */
   readonly sshConfigFile?: string;
-  /** The jump hosts in order. The controller connects to the first, and the last connects to the host. */
+  /**
+   * The jump hosts, in connection order. Conn3x connects to the first one, and the last one connects to the target
+   * host.
+   */
   readonly bastions?: readonly Bastion[];
   /** A comma-separated list of `[user@]host[:port]`, as for `ssh -J`. The value `none` forces a direct connection. */
   readonly proxyJump?: string;
   /**
-   * A command on the controller whose standard streams carry the connection (ssh_config(5), ProxyCommand), or `none`.
+   * A local command that tunnels the SSH connection through its stdin and stdout, like `ProxyCommand` in ssh_config(5).
+   * The value `none` disables it.
    */
   readonly proxyCommand?: string;
   /** The timeout in seconds for connecting, exchanging keys and authenticating. */
@@ -83,8 +98,8 @@ export interface Login {
   /** The transport to use. The default is `ssh2`, or `openssh` if the key has a certificate. */
   readonly transport?: TransportName;
   /**
-   * Advice that is added to the error if the host refuses this login. It explains which credential may be missing and
-   * how to provide it.
+   * A hint to add to the error message if SSH authentication fails. It explains which credential may be missing and how
+   * to provide it.
    */
   readonly refusalAdvice?: string;
   /** The settings that were filled in with defaults, and that `ssh_config` can therefore override. */
@@ -97,8 +112,8 @@ export interface Login {
 }
 
 /**
- * The settings of a jump host. Omitted settings come from `ssh_config`, and then from the login of the target host. The
- * `password`, the `hostKey` and the algorithms are never inherited.
+ * The SSH settings of a jump host. Omitted settings are taken from `ssh_config`, and then from the target host.
+ * `password`, `hostKey` and the algorithm lists are never inherited from the target host.
  */
 export type Bastion = Partial<
   Pick<

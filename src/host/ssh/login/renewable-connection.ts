@@ -1,6 +1,6 @@
 /**
- * @module A host link that can log in again while its current connection stays open, and then switch to the new
- * connection.
+ * @module Manages an SSH connection that can be replaced safely, for example after sshd is reconfigured. The old
+ * connection stays open until a new login has succeeded.
  */
 import type { ReadTimeBudget } from "../read-time-budget.ts";
 import type { CommandResult, SessionLoginControl } from "../session.ts";
@@ -13,7 +13,9 @@ import {
 import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
 import type { Login } from "./login.ts";
 
-/** The port and pinned host key that override the login settings after sshd has moved to a new port. */
+/**
+ * The new port and the expected host key, which override the configured values after an apply has changed sshd's port.
+ */
 type SshdPortChange = Pick<Login, "port" | "hostKey">;
 
 /** The state that all sessions to the same sshd share. */
@@ -93,7 +95,7 @@ export function createRenewableLink(
   const access: SessionLoginControl = {
     current: () => authenticated,
     logInAgain(script, port) {
-      // known_hosts lists the key under the old port, so the key that was accepted there is pinned for the new port.
+      // known_hosts lists the host key only under the old port, so require the same key on the new port.
       const hostKey = authenticated?.hostKey;
       const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
       return logInAgain(script?.text ?? ":", move);

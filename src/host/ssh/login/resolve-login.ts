@@ -1,9 +1,12 @@
-/** @module Defines the default values of all login settings. */
+/** @module Defines the default values of the SSH connection settings. */
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { Login } from "./login.ts";
 
-/** The login settings that the user specified. A value of `undefined` counts as omitted. */
+/**
+ * The SSH connection settings as the user specified them, before defaults are applied. A value of `undefined` counts as
+ * omitted.
+ */
 export type PartialLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> & { address: string };
 
 /**

@@ -1,6 +1,4 @@
-/**
- * @module Allocates the few channels that a host allows on one connection (sshd_config(5), MaxSessions).
- */
+/** @module Opens SSH channels without exceeding the server's limit per connection (`MaxSessions` in sshd_config(5)). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -8,7 +6,7 @@ import type { Channel, ChannelEvents, Connection } from "../transport/transport.
 import { ChannelRefusedError } from "../transport/transport.ts";
 import type { ChannelOpener } from "./shell.ts";
 
-/** Opens channels for one login within the host's limit. */
+/** Opens SSH channels to one host without exceeding its `MaxSessions` limit. */
 export interface ChannelPool {
   /** Opens a long-lived channel for the persistent shell that runs built-in scripts. */
   readonly openPermanent: ChannelOpener;
@@ -40,9 +38,10 @@ interface PooledConnection {
 }
 
 /**
- * Creates the channel pool for a login.
+ * Creates the pool of SSH channels for one host.
  * @param first the initial connection
- * @param connectAnother opens an additional connection, for hosts that allow no channel besides the fact shell's
+ * @param connectAnother opens an additional connection, which is needed if the persistent shell occupies the only
+ *   channel that the server allows
  * @param onOpened called whenever a channel has been opened
  */
 export function createChannelPool(
@@ -130,8 +129,8 @@ export function createChannelPool(
     for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {
-        // A command waits if another command will free a channel. Otherwise, and for the persistent shell, open another
-        // connection.
+        // All channels are in use. A command can wait for another running command to free one. If there is nothing to
+        // wait for, or the channel is for the persistent shell, open another connection.
         const soon = kind === "temporary" && links.some((one) => one.temporary > 0);
         await (soon ? new Promise<void>((wake) => waiting.push(wake)) : addConnection());
         continue;

@@ -1,8 +1,8 @@
 /**
- * @module Marks commands so that they can be found on a host after their connection was lost. The mark is an
- * environment variable of the shell that runs the command, so no file is needed.
- * Child processes do not inherit the mark, so a daemon that a command starts is never mistaken for the command. Only
- * the same user and root can read a process's environment (proc_pid_environ(5)).
+ * @module Tags commands so that they can be found on a host after the connection is lost. The tag is an environment
+ * variable in the shell that runs the command, so no file is needed.
+ * Child processes do not inherit the variable, so a daemon started by a command is never mistaken for the command
+ * itself. Only the same user and root can read a process's environment (proc_pid_environ(5)).
  */
 import { createHash, randomBytes } from "node:crypto";
 import { type Script, script } from "../../shell/script.ts";
@@ -15,8 +15,8 @@ import type { RunCommandRequest } from "../session.ts";
 export const markVariable = "CONN3X_OPERATION";
 
 /**
- * Creates a unique ID for the run of one session pool.
- * @param project a string that identifies the project, whose hash becomes the prefix of the ID
+ * Creates a unique ID for one Conn3x run, which is used to tag the commands that it starts on hosts.
+ * @param project a string that identifies the project. Its hash becomes the prefix of the ID.
  */
 export const createRunId = (project = ""): string => `${digest(project, 8)}${randomBytes(4).toString("hex")}`;
 

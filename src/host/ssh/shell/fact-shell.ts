@@ -20,7 +20,7 @@ import { createResultCollector } from "./result-collector.ts";
 import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 
-/** A script for the fact shell, with the callbacks for its result. */
+/** A script to run in the host's persistent shell, with callbacks for its result. */
 export interface FactRequest extends ShellRequest {
   /** Whether the script is read-only, so that its duration counts towards the host's total time limit for reads. */
   readonly reads: boolean;
@@ -31,7 +31,7 @@ export interface FactRequest extends ShellRequest {
 }
 
 export interface FactShell {
-  /** Sends requests with one write. */
+  /** Sends a batch of requests to the remote shell in a single write. */
   submit(requests: readonly FactRequest[]): void;
   close(): void;
 }
@@ -47,18 +47,24 @@ export interface FactShellEvents {
   flooded(error: HostError): void;
 }
 
-/** The timeout for one query, unless the script announces a slow operation. A longer `command_timeout` overrides it. */
+/**
+ * The timeout for one read-only script, unless the script signals that it is starting a slow operation. A longer
+ * `command_timeout` overrides it.
+ */
 const queryTimeoutSeconds = 30;
 /**
  * A query's timeout is extended while data arrives at least this fast. This tolerates slow networks, but stops a host
  * from stalling a run by trickling data.
  */
 const minBytesPerSecond = 10_000;
-/** The timeout for one change, which allows for slow disks. A longer `command_timeout` overrides it. */
+/**
+ * The timeout for one built-in script that changes the host. It is generous to allow for slow disks. A longer
+ * `command_timeout` overrides it.
+ */
 const changeTimeoutSeconds = 120;
 
 /**
- * Opens a fact shell on a new channel.
+ * Starts the persistent shell that runs built-in scripts on a host, using a new SSH channel.
  * @throws HostError if the shell cannot be started (see `openShell`)
  */
 export async function openFactShell(
@@ -73,14 +79,14 @@ export async function openFactShell(
   const begun = new Set<number>();
   const timeoutSeconds = ({ reads }: FactRequest): number =>
     Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
-  /** Whether the current request has announced a slow operation. */
+  /** Whether the running script has signalled a slow operation, which exempts it from the normal query timeout. */
   let isSlow = false;
   /** The number of bytes that had been received when the current timeout started. */
   let receivedBefore = 0;
   let timer: NodeJS.Timeout | undefined;
   let nextId = 1;
   let over = false;
-  /** The error that all further requests fail with. */
+  /** Set once the shell has failed or been closed. All later requests are rejected with this error. */
   let failure: HostError | undefined;
 
   const finish = (): FactRequest[] => {
@@ -173,15 +179,16 @@ export async function openFactShell(
       },
       ended(lost) {
         if (over) return;
-        // If the connection was lost, BEGIN markers may have been lost with it, so assume that any request may have
-        // started.
+        // The shell prints a marker when it starts each request, but those markers may have been lost along with the
+        // connection. Assume that any pending request may have started.
         if (lost) return failAll(lost, () => true);
         const ended = new HostError(
           "lost",
           login.host,
           `The shell on ${login.host} exited while it was running a request`,
         );
-        // A new shell would probably exit in the same way, so requests are only resent if this one made progress.
+        // If the shell exited without starting a request, a new shell would probably do the same, so fail instead of
+        // retrying.
         if (begun.size === 0) return failAll(ended, () => false);
         const requests = [...waiting];
         finish();

@@ -55,7 +55,10 @@ export function feedStdin(
   };
 }
 
-/** Splits a buffer into chunks, so that backpressure applies regardless of the host's window size. */
+/**
+ * Splits a buffer into chunks, so that the upload can pause between writes even if the SSH server advertises a large
+ * flow control window.
+ */
 function* splitIntoChunks(bytes: Buffer): Generator<Buffer> {
   for (let at = 0; at < bytes.length; at += chunkSize) yield bytes.subarray(at, at + chunkSize);
 }

@@ -1,6 +1,5 @@
 /**
- * @module Finds orphaned commands on a host: commands of earlier runs, and commands of this run whose connection was
- * lost.
+ * @module Finds commands that were left running on a host, either by an earlier Conn3x run or after a lost connection.
  */
 import type { Script } from "../../shell/script.ts";
 import type { CommandOwnerProject, CommandResult, RunCommandRequest } from "../session.ts";
@@ -18,7 +17,10 @@ export interface OrphanTracker {
    * Returns a unique tag for a command that is about to run, so that its process can be found after a lost connection.
    */
   mark(request: RunCommandRequest): string;
-  /** Records that the connection to a marked command was lost, so the command may still be running. */
+  /**
+   * Records that the connection was lost while the command with this tag was running. The command may still be running
+   * on the host.
+   */
   lost(mark: string): void;
   /**
    * Checks whether a matching command is still running from an earlier run or a lost connection. Returns whether this
@@ -28,8 +30,8 @@ export interface OrphanTracker {
 }
 
 /**
- * Creates an orphan tracker. Earlier runs cannot start new commands, so the list is cached until a connection is lost
- * or a match is found.
+ * Creates a tracker for commands that were left running on a host. Earlier runs cannot start new commands, so the
+ * process list is cached until a connection is lost or a match is found.
  * @param run the ID of the current run
  */
 export function createOrphanTracker(

@@ -1,18 +1,19 @@
 /**
- * @module Splits a byte stream at marks, which start with an unguessable token.
- * A mark consists of the token, a label and a newline. It can start in the middle of a line, because a command's output
- * need not end with a newline. All bytes between two marks are the command's exact output, including NUL bytes.
+ * @module Splits a remote shell's output at the markers that separate one command's output from the next.
+ * A marker consists of a random token, a label and a newline. It can start in the middle of a line, because a command's
+ * output need not end with a newline. The bytes between two markers are the command's exact output, including NUL
+ * bytes.
  */
 
 import type { HostError } from "../host-error.ts";
 import { createByteBuffer } from "./byte-buffer.ts";
 
 export interface OutputMarkerReader {
-  /** Processes the next chunk of the stream and reports each complete mark. */
+  /** Processes the next chunk of shell output, and calls `onMark` for each complete delimiter line in it. */
   push(chunk: Buffer): void;
-  /** Returns the output that has arrived since the last delimiter line (mark). */
+  /** Returns the output that has arrived since the last delimiter line. */
   rest(): Buffer;
-  /** The number of bytes in {@link rest}. */
+  /** Returns the number of bytes that have arrived since the last delimiter line. */
   size(): number;
 }
 
@@ -25,10 +26,10 @@ const newline = 0x0a;
 const maxLabelLength = 64;
 
 /**
- * Creates a reader that finds marks in a byte stream.
- * @param token the prefix of every mark
- * @param onMark called with the bytes since the previous mark and with the label, from which a terminal's carriage
- *   return is removed
+ * Creates a reader that finds the delimiter lines between the outputs of consecutive commands.
+ * @param token the random prefix of every delimiter
+ * @param onMark called with the output since the previous delimiter, and the text after the token (without a trailing
+ *   carriage return)
  */
 export function createMarkReader(
   token: string,
@@ -70,15 +71,18 @@ export function createMarkReader(
 
 export type OutputStreamName = "stdout" | "stderr";
 
-/** The events of a shell after it has started. */
+/** The callbacks that a remote shell invokes once it is running. */
 export interface ShellEvents {
-  /** Called for each mark, with the bytes since the previous mark on the same stream. */
+  /**
+   * Called for each delimiter line in the shell's output. `content` is the output since the previous delimiter on the
+   * same stream.
+   */
   mark(stream: OutputStreamName, content: Buffer, label: string): void;
   /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
   /** Called when the output exceeds the size limit. */
   flooded(): void;
-  /** The host has reported the shell's exit status; output may follow. */
+  /** Called when the host reports the shell's exit status. More output may still arrive afterwards. */
   exited?(status: number): void;
   /**
    * Called when the shell's channel has closed.

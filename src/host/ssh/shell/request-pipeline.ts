@@ -1,16 +1,19 @@
 /**
- * @module Pipelines changes, so that each is sent without waiting for the previous result. The fact shell counts a
- * pipeline's successful requests in a variable and runs a request only if its position matches. It therefore skips all
- * requests after a failure, and a new shell never resumes a pipeline in the middle.
+ * @module Sends a sequence of changes to a host without waiting for each result. The remote shell counts the successful
+ * changes in a variable, and runs a change only if its position equals that count. As a result, all changes after a
+ * failure are skipped, and a restarted shell never resumes in the middle of a sequence.
  */
 
-/** The ID of a pipeline and the zero-based position of a request in it. */
+/**
+ * Locates a request in a sequence that is sent without waiting for results. `chain` is the ID of the sequence, and
+ * `position` is the zero-based index.
+ */
 export interface PipelineSlot {
   readonly chain: number;
   readonly position: number;
 }
 
-/** Allocates the next position in a pipeline each time it is called. */
+/** Returns the next position in a sequence of requests that are sent without waiting for each other's results. */
 export type RequestPipeline = () => PipelineSlot;
 
 let pipelineCount = 0;
@@ -21,7 +24,10 @@ export function createRequestPipeline(): RequestPipeline {
   return () => ({ chain, position: position++ });
 }
 
-/** The status of a skipped request. It is outside the range of real exit statuses. */
+/**
+ * The status that the remote shell reports for a request that it skipped because an earlier request failed. Real exit
+ * statuses never exceed 255.
+ */
 export const skippedStatus = 1000;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * @module Batches the requests of one event loop tick into a single write to the fact shell, and deduplicates identical
- * queries.
+ * @module Batches the requests made in one event loop tick into a single write to the host's persistent shell, and
+ * deduplicates identical queries.
  */
 
 import { type HostError, withStarted } from "../host-error.ts";
@@ -9,9 +9,11 @@ import type { FactRequest, FactShell } from "./fact-shell.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 
 export interface RequestQueue {
-  /** Queues a read-only script for the next write. */
+  /** Queues a read-only script, to be sent to the host with the next batch. */
   query(script: string): Promise<CommandResult>;
-  /** Queues a script that changes the host. Later queries are not deduplicated against earlier ones. */
+  /**
+   * Queues a script that changes the host. Queries queued after it never reuse the result of a query queued before it.
+   */
   mutate(script: string, link?: PipelineSlot): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
   queryOnce(script: string, options?: Pick<FactRequest, "maxBytes" | "isTidy">): Promise<CommandResult>;
@@ -22,9 +24,9 @@ export interface RequestQueue {
 }
 
 /**
- * Creates the request queue for a fact shell.
- * @param shell returns the fact shell, and opens it if necessary
- * @param onFlush called for every write with the number of requests in it
+ * Creates a queue that batches requests for a host's persistent shell.
+ * @param shell returns the shell, opening it first if necessary
+ * @param onFlush called with the number of requests each time a batch is sent
  */
 export function createRequestQueue(
   shell: () => Promise<FactShell>,
@@ -43,7 +45,7 @@ export function createRequestQueue(
   const fail = (error: HostError): void => {
     for (const request of take()) request.reject(withStarted(error, false));
   };
-  /** Sends the queued requests. Requests that arrive while the connection is being opened join the first write. */
+  /** Sends the queued requests as one batch, including any that are queued while the connection is being opened. */
   const flush = async (): Promise<void> => {
     try {
       const factShell = await shell();

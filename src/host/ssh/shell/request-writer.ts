@@ -1,4 +1,7 @@
-/** @module Serialises requests for a fact shell, minimising the bytes sent and the processes started. */
+/**
+ * @module Converts requests into input for a host's persistent shell, minimising the bytes sent and the processes
+ * started.
+ */
 import { sharedFragments } from "../../shell/shared-script-fragments.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-command-lines.ts";
@@ -11,8 +14,8 @@ export interface ShellRequest {
 }
 
 /**
- * The exit status of a shared subshell that has completed all its requests. Any other status exits the fact shell, so
- * that no request waits forever.
+ * The exit status with which a subshell signals that it ran its whole batch of scripts. On any other status, the parent
+ * shell exits too, so that Conn3x does not wait forever for the missing results.
  */
 const allCompletedStatus = 99;
 
@@ -32,7 +35,8 @@ export function createRequestWriter(token: string, terminal: boolean) {
       const [follows, isFollowed] = [requests[i - 1]?.isTidy, requests[i + 1]?.isTidy];
       if (!isTidy || !(follows || isFollowed))
         return requestLine(token, id, inSubshell(script, "nothing"), "", link);
-      // With `command`, an error in an expansion or a redirection does not end the subshell.
+      // The `command` prefix keeps an expansion or redirection error from terminating the subshell, which other scripts
+      // share.
       const line = requestLine(token, id, `cd /; set --; command ${toEvalCommand(script)}`);
       const end = `exit ${allCompletedStatus} ) </dev/null; [ $? = ${allCompletedStatus} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;

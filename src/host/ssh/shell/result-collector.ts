@@ -6,18 +6,24 @@ import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { CommandResult } from "../session.ts";
 
 export interface ResultCollector {
-  /** Processes a BEGIN or END marker and the output that preceded it (see `shell-lines.ts`). */
+  /**
+   * Processes a marker that signals the start or end of a command, along with the output before it (see
+   * `shell-command-lines.ts`).
+   */
   mark(stream: "stdout" | "stderr", content: Buffer, label: string): void;
   /** Returns the number of bytes that are buffered for incomplete results. */
   bufferedBytes(): number;
 }
 
 export interface ResultCollectorEvents {
-  /** Checks whether the request `id` is still pending. Marks for other IDs are ignored. */
+  /** Checks whether the request `id` is still waiting for its result. Output for any other ID is ignored. */
   expects(id: number): boolean;
   /** Called when the host has started a request. */
   started(id: number): void;
-  /** Called when the current request announces a potentially slow operation (see `src/host/shell/slow-read.ts`). */
+  /**
+   * Called when the running script signals that it is starting a slow operation and needs a longer timeout (see
+   * `src/host/shell/slow-read.ts`).
+   */
   isSlow?(): void;
   completed(id: number, result: CommandResult): void;
 }
@@ -27,11 +33,17 @@ export const slowLabel = "-a";
 
 const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
-/** Creates a collector that reports a result as soon as the END marks of both streams have arrived. */
+/**
+ * Creates a collector that reports a command's result as soon as its end-of-output marker has arrived on both stdout
+ * and stderr.
+ */
 export function createResultCollector(events: ResultCollectorEvents): ResultCollector {
   const stdout = new Map<number, { readonly status: number; readonly content: Buffer }>();
   const stderr = new Map<number, Buffer>();
-  /** The stdout that the current request printed before it announced a slow operation. */
+  /**
+   * The stdout that the running script printed before its "slow operation" marker. It is prepended to the rest of the
+   * output when the script ends.
+   */
   let early: Buffer[] = [];
   let bufferedBytes = 0;
 
@@ -62,7 +74,7 @@ export function createResultCollector(events: ResultCollectorEvents): ResultColl
         early = [];
         return events.started(id);
       }
-      // Duplicate END marks are ignored, and so is a mark on stdout without a status.
+      // Ignore a duplicate end-of-output marker, and a marker on stdout that lacks the exit status.
       if (stream === "stdout" ? stdout.has(id) || status === undefined : stderr.has(id)) return;
       bufferedBytes += content.length;
       if (stream === "stderr") stderr.set(id, content);

@@ -1,7 +1,8 @@
 /**
- * @module Runs one command on a separate channel. All user-supplied commands and all long-running scripts run this way.
- * The result is complete when both END marks have arrived, so a background child process can neither delay it nor add
- * output. If the marks never arrive because the command killed its shell, the channel's exit status is used.
+ * @module Runs one command on a separate SSH channel. All user-supplied commands and long-running scripts run this way.
+ * The shell prints a marker on stdout and stderr when the command ends, so a background child process cannot delay the
+ * result or add output. If the command kills its shell before the markers are printed, the channel's exit status is
+ * used.
  */
 
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
@@ -22,11 +23,14 @@ import {
   withTimeLimit,
 } from "./shell-command-lines.ts";
 
-/** If a command exits without printing its END markers, its output is considered complete after this much silence. */
+/**
+ * If the remote shell exits without marking the end of a command's output, the output is considered complete once no
+ * data has arrived for this long.
+ */
 const quietPeriodMs = 300;
 /** The time that is allowed for sending each byte of a request, which assumes a very slow network. */
 const transferMsPerByte = 0.1;
-/** The time after a command's timeout within which the host must report that it killed the command. */
+/** How long to wait, after a command's timeout expires, for the host to report that it killed the command. */
 const graceSeconds = 10;
 /** The tolerance for network delays, which can make a command's duration appear shorter than its timeout. */
 const jitterMs = 500;
@@ -36,9 +40,9 @@ const killedStatus = 128 + 9;
 export interface RunCommandOptions {
   readonly environment: ShellEnvironmentSetup;
   readonly terminal: boolean;
-  /** The operation mark by which the command can be found on the host later (see `operation-mark.ts`). */
+  /** A unique tag for finding the command's process on the host after a lost connection (see `command-marker.ts`). */
   readonly mark?: string | undefined;
-  /** Called once with a function that aborts the command from the controller's side. */
+  /** Called once with a function that stops waiting for the command and fails it with the given error. */
   onClose?(close: (error: HostError) => void): void;
 }
 
@@ -125,7 +129,8 @@ export async function runCommand(
   } finally {
     clearTimeout(timer);
     stopFeeding?.();
-    // The shell is about to exit. Closing is delayed because the host counts the channel as open until then.
+    // Give the remote shell time to exit before closing the channel, because sshd counts the channel towards
+    // `MaxSessions` until the shell exits.
     closeTimer = setTimeout(() => shell.close(), quietPeriodMs);
   }
 }

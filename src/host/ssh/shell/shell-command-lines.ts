@@ -13,11 +13,12 @@ import { slowLabel } from "./result-collector.ts";
 import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
 /**
- * The system directories that a login user's PATH often lacks. They are appended so that they shadow no other program.
+ * System directories that are often missing from a non-root user's PATH. They are added at the end, so that they do not
+ * shadow other programs.
  */
 const sbin = "/usr/local/sbin:/usr/sbin:/sbin";
 
-/** How a shell's environment is set before its first request. */
+/** Selects the environment (locale, umask and working directory) in which a remote shell runs scripts. */
 export type ShellEnvironmentSetup =
   /**
    * The environment for built-in scripts: the C locale, a fixed umask, and `/` as the working directory so that no
@@ -28,11 +29,11 @@ export type ShellEnvironmentSetup =
   | "host";
 
 /**
- * Returns the command for the SSH exec request, which prints `nonce` and starts a `sh` that reads from standard input.
- * It has no quotes, backslashes or newlines, so every login shell parses it alike.
- * sudo runs in the C locale so that its errors can be recognised, but only for the `facts` environment, because it
- * would pass the locale on to user-supplied commands.
- * @param dialogue whether privilege escalation follows in a separate step (see `become-dialogue.ts`)
+ * Returns the first command to run on a new SSH channel. It prints `nonce` and starts a `sh` that reads from standard
+ * input. The command avoids quotes, backslashes and newlines, so that it works in every login shell.
+ * For built-in scripts, sudo runs in the C locale so that its errors can be recognised. This is not done for
+ * user-supplied commands, because they would inherit the locale.
+ * @param dialogue whether privilege escalation happens later, in an interactive exchange (see `become-prompt.ts`)
  */
 export function bootstrapLine(
   nonce: string,
@@ -56,7 +57,10 @@ export function isPlainUser(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/.test(name);
 }
 
-/** Returns the first line for a new shell, which sets up the environment and prints the `-s` mark on both streams. */
+/**
+ * Returns the first line to send to a new shell. It sets up the environment and then prints a start-up marker on stdout
+ * and stderr.
+ */
 export function prologue(token: string, environment: ShellEnvironmentSetup): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
   const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
@@ -69,13 +73,13 @@ export function prologue(token: string, environment: ShellEnvironmentSetup): str
 export type StdinSource =
   /** The input is empty. */
   | "nothing"
-  /** The input is the data that is sent on the channel after the BEGIN mark. */
+  /** The script reads the data that is sent over the SSH channel after the script has started. */
   | "channel";
 
 /**
- * Returns the shell input for one request. It prints the BEGIN mark `-bN`, runs `body`, and prints the END marks
- * `-eN-STATUS` on stdout and `-eN` on stderr. If the BEGIN mark cannot be written, the controller has disconnected and
- * the shell exits without running `body`.
+ * Returns the shell input for one request. It prints a start marker (`-bN`), runs `body`, and prints end markers on
+ * stdout (`-eN-STATUS`) and stderr (`-eN`). If the start marker cannot be written, Conn3x has disconnected, so the
+ * shell exits without running `body`.
  */
 export function requestLine(
   token: string,
@@ -89,8 +93,8 @@ export function requestLine(
 }
 
 /**
- * Returns the shell input for a built-in script on a terminal, which merges both streams. Unlike {@link requestLine},
- * it buffers the script's stderr (dropping NUL bytes) and prints it after the first END mark.
+ * Returns the shell input that runs a built-in script on a terminal. A terminal merges stdout and stderr, so stderr is
+ * buffered (dropping NUL bytes) and printed after the marker that ends stdout.
  */
 export function terminalRequestLine(token: string, id: number, script: string, link?: PipelineSlot): string {
   const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
@@ -118,8 +122,10 @@ export function inSubshell(script: string, input: StdinSource): string {
 
 /**
  * Returns a command that runs a user's script in a separate shell process, so that `$$` refers to that shell. The
- * script is piped from a builtin and never appears in an argument. The command's input is passed on descriptor 3.
- * @param mark the operation mark. It is set on a parent shell, so it survives an `exec` in the script.
+ * script is piped from a shell builtin, so it never appears in the process list. Its input is passed on file descriptor
+ * 3.
+ * @param mark a tag for finding the process after a lost connection. It is set on a parent shell, so it survives an
+ *   `exec` in the script.
  */
 export function inOwnShell(script: string, input: StdinSource, mark?: string): string {
   const run = `/bin/sh -c ${quote(readAndEval)}`;
@@ -154,14 +160,17 @@ function pipeScript(script: string, input: StdinSource, shell: string): string {
 }
 
 /**
- * The shell code that reads a user's script, connects the real input, and evaluates the script without leaving a
- * variable set.
+ * Shell code that reads a user's script from stdin, restores the script's own input from file descriptor 3, and runs
+ * the script. The temporary variable is unset first.
  */
 const readAndEval = `conn3x_x=$(cat); exec <&3 3<&-; eval "unset conn3x_x
 $conn3x_x
 "`;
 
-/** The shell code that selects `setsid`, or an equivalent in Perl on macOS, which lacks that program. */
+/**
+ * Shell code that finds a way to start a process in a new session. It uses `setsid` if available, and falls back to
+ * Perl, for example on macOS.
+ */
 const findSetsid =
   "conn3x_s=setsid; command -v setsid >/dev/null 2>&1 || conn3x_s='perl -MPOSIX -ePOSIX::setsid();exec(@ARGV)'";
 

@@ -1,6 +1,6 @@
 /**
- * @module Unsets the variables that would change the output that built-in scripts parse. PATH, HOME, the user name,
- * proxies and the time zone are preserved. User-supplied commands keep all variables.
+ * @module Unsets environment variables that could change the output of the tools that built-in scripts run. PATH, HOME,
+ * the user name, proxies and the time zone are preserved. User-supplied commands keep all variables.
  */
 
 /** The variables that change a tool's output, options or files, grouped by the programs that read them. */

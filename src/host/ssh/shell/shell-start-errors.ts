@@ -1,6 +1,4 @@
-/**
- * @module Builds the errors for channels on which the shell did not start, based on the output that arrived instead.
- */
+/** @module Explains why a remote shell failed to start, based on the output that the host sent. */
 import { rejectedPasswordError } from "../auth/become-prompt.ts";
 import { HostError, type HostErrorCode, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -8,8 +6,8 @@ import type { Login } from "../login/login.ts";
 /** The details of a failed attempt to start a shell. */
 export interface ShellStartFailure {
   /**
-   * The stage of the failure: `login` before the READY line, and `become` or `shell` after it, when privilege
-   * escalation may be the cause.
+   * How far start-up got: `login` if the login shell never responded, `become` during the sudo, doas or su prompt, and
+   * `shell` while waiting for `/bin/sh` to run its first line.
    */
   readonly stage: "login" | "become" | "shell";
   readonly why: "timeout" | "ended" | "flood";
@@ -18,7 +16,7 @@ export interface ShellStartFailure {
   /** The end of the output, decoded as Latin-1. */
   readonly printed: { readonly stdout: string; readonly stderr: string };
   readonly terminal: boolean;
-  /** Whether a password was sent. */
+  /** Whether the become password was sent to sudo, doas or su. */
   readonly hasSentPassword: boolean;
 }
 
@@ -159,8 +157,8 @@ function maskBecomePassword({ becomePassword }: Login, text: string): string {
 }
 
 /**
- * Returns the output lines that come from the become program or mention it, or else the last line. Other lines may come
- * from start-up files.
+ * Returns the output lines that appear to come from sudo, doas or su, or the last line if there are no such lines. The
+ * rest may be noise from shell start-up files.
  */
 function extractErrorLines(method: string, output: string): string {
   const lines = output

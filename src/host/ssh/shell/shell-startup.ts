@@ -1,6 +1,6 @@
 /**
- * @module Waits for our shell to start on a new channel. Output before READY is discarded; if READY never comes, that output
- * explains the error.
+ * @module Waits for the remote shell to start on a new SSH channel. Earlier output, such as a login banner, is
+ * discarded unless the shell fails to start, in which case it is used in the error message.
  */
 import { createBecomeDialogue, needsDialogue } from "../auth/become-prompt.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
@@ -15,15 +15,15 @@ import { shellStartError } from "./shell-start-errors.ts";
 export interface ShellStartup {
   /** The command line to execute on the channel. */
   readonly bootstrap: string;
-  /** The event handlers to open the channel with. */
+  /** The event handlers to pass when opening the SSH channel. */
   readonly channelEvents: ChannelEvents;
-  /** Resolves when the READY line has arrived, and rejects if it does not. */
+  /** Resolves when the host signals that input can be sent to the shell. Rejects if start-up fails or times out. */
   readonly ready: Promise<void>;
-  /** Resolves when the shell has executed its first line, and rejects if it does not. */
+  /** Resolves when the remote shell has run its first line of input. Rejects if start-up fails or times out. */
   readonly up: Promise<void>;
-  /** Attaches the opened channel and starts the timeout. */
+  /** Attaches the newly opened SSH channel and starts the timeout for the shell to start. */
   attach(channel: Channel): void;
-  /** Stops reporting events. */
+  /** Stops listening to the SSH channel and cancels the start-up timeout. */
   leave(): void;
   /** Returns the output that has arrived on stdout or stderr since the last marker line. */
   rest(stream: OutputStreamName): Buffer;
@@ -49,7 +49,7 @@ export interface ShellStartupSettings {
   readonly environment: ShellEnvironmentSetup;
   /** Whether the channel has a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;
-  /** The line that the login shell echoes first. */
+  /** A random string that the login shell echoes to signal that the login has completed. */
   readonly nonce: string;
   /** The random prefix of the marker lines that delimit each command's output. */
   readonly token: string;
@@ -188,7 +188,8 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
     up: up.promise,
     attach(opened) {
       channel = opened;
-      // One timeout covers all stages, so that a slow host cannot use up a full timeout in each.
+      // One timeout covers login, privilege escalation and shell start-up together, so that a slow host cannot take the
+      // full timeout for each of them.
       timer = setTimeout(() => giveUp("timeout"), toTimerDelay(login.connectTimeout));
     },
     leave() {
