@@ -17,7 +17,7 @@ import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./ev
  */
 export function getAttribute(value: Value, rawName: string, range: SourceRange, evaluator: Evaluator): Value {
   const { type, data } = value;
-  // The keys of values are normalised to NFC, but declared names keep their original form, so both forms are tried.
+  // Map keys are normalised to Unicode NFC, but declared names keep their original spelling, so try both forms.
   const name = isEntries(data) && data.has(rawName) ? rawName : rawName.normalize("NFC");
   if (data === null) {
     return reportFailure(
@@ -85,8 +85,8 @@ const hasMarks = ({ marks }: Value): boolean => marks !== undefined && marks.siz
 const noSuchElement = "The given key does not identify an element in this collection value";
 
 /**
- * Returns the element of a collection, or the attribute of an object, that a key selects. Reports an error and returns
- * an unknown value if the key is invalid.
+ * Evaluates `collection[key]` for a list, tuple, map or object. Reports an error and returns an unknown value if the
+ * key is invalid.
  *
  * @param range the source range of the key
  */
@@ -103,7 +103,10 @@ export function getElement(collection: Value, key: Value, range: SourceRange, ev
   return withMarksOf(found, found, collection, key);
 }
 
-/** Returns the element for a key, which may be unknown, or an error message if the key selects no element. */
+/**
+ * Looks up an element by index or key. Returns the element, which may be unknown, or an error message if it does not
+ * exist.
+ */
 function findElement(collection: Value, key: Value, hideKeys: boolean): Value | string {
   const { type } = collection;
   switch (type.kind) {

@@ -109,7 +109,7 @@ function isNeverNull({ data }: Value): boolean {
 
 /**
  * Returns the common type of two branches, or undefined if they are incompatible. An untyped `null` adopts the type of
- * the other branch, and an unknown value of unknown type makes the result dynamic.
+ * the other branch. If either branch's type is not yet known, neither is the result's.
  */
 function commonType(then: Value, otherwise: Value): Type | undefined {
   if (isUntypedNull(then)) return otherwise.type;

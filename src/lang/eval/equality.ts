@@ -46,8 +46,8 @@ function compareWithNull(a: Value, b: Value): boolean | undefined {
 }
 
 /**
- * Compares an unknown value with another value. Returns false if the other value is a string that lacks the unknown
- * value's known prefix, and undefined otherwise.
+ * Compares an unknown value with another value. The result is normally undefined (unknown). It is false if the unknown
+ * value has a known string prefix and the other string does not start with it.
  */
 function compareUnknown(a: Value, b: Value): boolean | undefined {
   const [unknown, other] = a.data instanceof Unknown ? [a.data, b.data] : [b.data as Unknown, a.data];
@@ -84,7 +84,7 @@ function combineResults(results: readonly (boolean | undefined)[]): boolean | un
   return results.includes(undefined) ? undefined : true;
 }
 
-/** Checks whether two types could turn out to be equal once their dynamic parts are known. */
+/** Checks whether two types could turn out to be equal once any `any` placeholders in them are resolved. */
 function canBeSameType(a: Type, b: Type): boolean {
   if (a.kind === "dynamic" || b.kind === "dynamic") return true;
   if (a.kind !== b.kind) return false;

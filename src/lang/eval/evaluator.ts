@@ -19,13 +19,13 @@ export interface Evaluator {
   readonly evaluate: (expression: Expression) => Value;
   readonly report: DiagnosticCallback;
   /**
-   * Whether evaluation is inside a `for` expression or splat over a sensitive value. The elements of such a value are
-   * not marked individually, but diagnostics must still not quote them.
+   * Whether evaluation is inside a `for` expression or splat over a sensitive collection. Its elements are not
+   * individually marked as sensitive, but error messages must still not reveal them.
    */
   readonly secret: boolean;
   /**
-   * Creates a child evaluator with another scope. It reports to the same diagnostics, and hides values in error
-   * messages if this evaluator does or if `secret` is true.
+   * Creates a child evaluator for a nested scope, such as the body of a `for` expression. The child shares the parent's
+   * diagnostics. It hides values in error messages if the parent does, or if `secret` is true.
    */
   readonly withScope: (scope: Scope, secret: boolean) => Evaluator;
   /** Adds to the expression's count of loop iterations. Returns false once the total exceeds {@link maximumItems}. */
@@ -38,8 +38,8 @@ export interface Evaluator {
 }
 
 /**
- * The maximum number of items that one expression may visit. Without a limit, nested `for` expressions could exhaust
- * the memory.
+ * The maximum total number of loop iterations in one expression. Without a limit, nested `for` expressions could run
+ * out of memory.
  */
 export const maximumItems = 2_000_000;
 

@@ -60,7 +60,10 @@ export function getLoopItems(
   return listCollectionItems(collection);
 }
 
-/** Creates an evaluator in which the variables of a `for` are bound to the key and value of one item. */
+/**
+ * Creates the evaluator for one iteration of a `for` expression, with the loop variables bound to the item's key and
+ * value.
+ */
 export function bindLoopVariables(
   names: { readonly keyName: string | undefined; readonly valueName: string },
   item: CollectionItem,
@@ -128,8 +131,8 @@ function buildObject(
 }
 
 /**
- * Evaluates the `if` clause of a `for` expression. Returns undefined if the result is unknown, or if it is invalid,
- * which is reported as an error.
+ * Evaluates the `if` clause of a `for` expression. Returns undefined if the condition is unknown or invalid. An invalid
+ * condition is also reported as an error.
  */
 function isIncluded(
   condition: Expression | undefined,
@@ -194,7 +197,10 @@ export interface CollectionItem {
   readonly value: Value;
 }
 
-/** Returns the items of a known collection in the language's iteration order, or undefined for any other value. */
+/**
+ * Returns the keys and values of a collection in the order in which `for` visits them. Returns undefined if the value
+ * is unknown or is not a collection.
+ */
 export function listCollectionItems({ type, data }: Value): readonly CollectionItem[] | undefined {
   if (isElements(data)) {
     if (type.kind === "set") return data.map((value) => ({ key: value, value }));

@@ -1,6 +1,6 @@
 /**
- * @module Evaluates function calls. This module counts, expands and converts the arguments and handles nulls, unknown
- * values and marks, so a function receives only the values that its parameters allow.
+ * @module Evaluates function calls. Arguments are counted, expanded and converted here, and null, unknown and sensitive
+ * values are handled centrally, so each function only receives values that its parameters allow.
  */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -88,7 +88,10 @@ function evaluateArguments(call: FunctionCall, evaluator: Evaluator): ExpandedAr
   return "unknown" in expanded ? expanded : { args: [...args, ...expanded.args] };
 }
 
-/** Expands `expression...` into one argument per element. Each element inherits the marks of the collection. */
+/**
+ * Expands `expression...` into one argument per element. If the collection is sensitive or ephemeral, so is each
+ * argument.
+ */
 function expandFinal(expression: Expression, evaluator: Evaluator): ExpandedArguments {
   const value = evaluator.evaluate(expression);
   const { type, data } = value;
@@ -217,8 +220,8 @@ function callAndPropagateMarks(
   }
   const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
   const { data } = marked;
-  // Register any secret that a function such as `format` or `join` embeds in its result, so that it is redacted.
-  // Functions such as `lookup` are skipped: they only select an element, and scanning a map of all hosts on every call
+  // If a function such as `format` or `join` embeds a secret in its result, register the secret so that it is masked in
+  // output. Skip functions such as `lookup`, which only select an element, because scanning a large map on every call
   // would be slow.
   if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked)
     registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
@@ -231,8 +234,8 @@ function redactError({ argument }: FunctionError): FunctionError {
 }
 
 /**
- * Calls a function after sensitive and ephemeral marks have been processed. If an argument is unknown and the function
- * does not accept unknown values, the call is skipped and the result is unknown.
+ * Calls a function, unless an argument is unknown and the function does not accept unknown values. In that case the
+ * result is unknown.
  */
 function callIfKnown(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   const type =

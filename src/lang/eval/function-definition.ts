@@ -1,4 +1,7 @@
-/** @module Defines how a function declares its parameters and its handling of nulls, unknown values and marks. */
+/**
+ * @module Defines how an HCL function declares its parameters, and whether they accept null, unknown or sensitive
+ * values.
+ */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Path } from "../../values/path.ts";
@@ -24,8 +27,8 @@ export interface FunctionParameter {
    */
   readonly allowMarked?: true | "inside";
   /**
-   * The parts of the argument that never appear in the function's error messages, such as `vault_password`. An error
-   * does not need to be redacted if only these parts are sensitive.
+   * The parts of the argument that the function never quotes in its error messages, such as `vault_password`. If only
+   * these parts are sensitive, errors can be shown without redaction.
    */
   readonly neverQuoted?: readonly Path[];
 }
@@ -49,8 +52,8 @@ export interface EagerFunction {
   /** The parameter that receives all arguments after the fixed ones. */
   readonly variadic?: FunctionParameter;
   /**
-   * The return type, or a function that derives it from arguments that may be unknown. It is used when the result is
-   * unknown.
+   * The return type, or a callback that derives it from the arguments. It determines the type of the unknown result
+   * when the function cannot be called yet because an argument is unknown.
    */
   readonly returnType: Type | ((args: readonly Value[]) => Type | FunctionError);
   readonly call: (args: readonly Value[]) => Value | FunctionError;

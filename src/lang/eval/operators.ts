@@ -81,8 +81,8 @@ function evaluateLogic(expression: BinaryExpression, operator: "&&" | "||", eval
     return withMarksOf(boolValue(operator === "||"), left, right);
   }
   reportAll(outcomes.left, evaluator);
-  // As in HCL, errors in the right operand are suppressed while the left one is unknown, because it may still determine
-  // the result.
+  // As in HCL, errors in the right operand are suppressed while the left operand is unknown, because the expression may
+  // still short-circuit.
   const mayShortCircuit = isUnknown(left) && isUnknown(right) && !hasErrors(outcomes.left.diagnostics);
   if (!mayShortCircuit) reportAll(outcomes.right, evaluator);
   if (left.data === null || right.data === null) return reportNullOperand(expression, boolType, evaluator);

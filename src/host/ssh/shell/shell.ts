@@ -1,7 +1,7 @@
 /**
- * @module Starts `/bin/sh` on a channel, and copes with the start-up files, login shells, forced commands and sudo that
- * run before it.
- * Only the bootstrap line is sent until the host has echoed the random READY line.
+ * @module Starts `/bin/sh` on an SSH channel, and handles any startup files, login shell, forced command or sudo that
+ * runs first. No commands are sent until the host has printed a random READY line, which shows that the shell is
+ * listening.
  */
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
@@ -26,7 +26,10 @@ export interface Shell {
   /** Closes the shell's standard input. */
   end(): void;
   close(): void;
-  /** Returns the output that has arrived on stdout or stderr since the last marker line. */
+  /**
+   * Returns the output of the current command so far, which is everything on stdout or stderr since the last delimiter
+   * line.
+   */
   rest(stream: OutputStreamName): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
@@ -45,10 +48,10 @@ export interface ShellSettings {
 }
 
 /**
- * Opens a shell and resolves when the READY line has arrived. The prologue is sent with the first {@link Shell.write},
- * so the caller must write immediately.
- * @throws HostError with code `no_shell` if READY does not arrive within `connectTimeout`, with code `become_refused`
- *   if the become password is missing or rejected, or any error from `open`
+ * Opens a shell on the host and resolves once the host has printed the READY line. The shell's setup script is sent
+ * along with the first {@link Shell.write}, so the caller must write immediately.
+ * @throws HostError with code `no_shell` if READY does not arrive within `connectTimeout`, or with code
+ *   `become_refused` if the become password is missing or rejected. Errors from `open` are passed on.
  */
 export async function openShell(
   open: ChannelOpener,

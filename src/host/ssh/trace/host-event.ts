@@ -1,7 +1,7 @@
-/** @module Defines the events that describe the communication with hosts, for `-log` and `-v`. */
+/** @module Defines the log events for SSH connections and remote commands, which `-log` and `-v` record. */
 import type { Login } from "../login/login.ts";
 
-/** An event on a host or on one of its jump hosts. It contains no secrets. */
+/** A log event about a host or one of its jump hosts. Events never contain secrets. */
 export type HostEvent = { readonly host: string } & (
   | {
       readonly kind: "connecting";
@@ -13,9 +13,9 @@ export type HostEvent = { readonly host: string } & (
     }
   | { readonly kind: "connected"; readonly milliseconds: number }
   | { readonly kind: "not_connected"; readonly milliseconds: number; readonly error: string }
-  /** The connection has ended. `error` is absent if the controller closed it. */
+  /** The connection has ended. `error` is not set if Conn3x closed it on purpose. */
   | { readonly kind: "disconnected"; readonly error?: string }
-  /** A progress message from a login, such as a host key check, an offered credential or a retry. */
+  /** A progress message during SSH authentication, such as a host key check, an offered credential or a retry. */
   | { readonly kind: "login"; readonly text: string }
   | {
       readonly kind: "channel";
@@ -51,12 +51,12 @@ export interface ResponseEvent {
 }
 
 /**
- * The type of a request: `facts` for the fact shell, `script` for a built-in script on a separate channel, `command`
- * for a user's command, and `file` for an upload.
+ * The type of a logged request: `facts` for a request to the host's persistent shell, `script` for a built-in script on
+ * its own SSH channel, `command` for a user-supplied command, and `file` for an upload.
  */
 export type HostRequestKind = "facts" | "script" | "command" | "file";
 
-/** Returns the name of a login's host in events. */
+/** Returns the name under which a host appears in the log. */
 export const hostLogName = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
 
 export type HostEventReporter = (event: HostEvent) => void;
@@ -64,9 +64,12 @@ export type HostEventReporter = (event: HostEvent) => void;
 /** The options for tracing the communication with hosts. */
 export interface HostTracingOptions {
   readonly report: HostEventReporter;
-  /** Returns the log name of a login's host, or undefined if it is unknown. */
+  /** Returns the name to log for the host with these connection settings, or undefined if the host is unknown. */
   readonly nameOf?: (login: Login) => string | undefined;
-  /** Whether user-supplied commands and their output are omitted, because they may contain unidentified secrets. */
+  /**
+   * Whether to leave user-supplied commands and their output out of the log, because they may contain secrets that
+   * cannot be masked.
+   */
   readonly hidesCommands?: boolean;
 }
 

@@ -12,7 +12,10 @@ export interface Redactor {
    * @param isCut whether the string was truncated, so that it may end with part of a secret
    */
   conceal(text: string, isCut?: boolean): string;
-  /** Checks whether a secret is too short to be masked. Text that may contain it must then be omitted entirely. */
+  /**
+   * Checks whether any registered secret is too short to mask. If so, the caller must omit any text that might contain
+   * it.
+   */
   hasShortSecret(): boolean;
 }
 
@@ -45,5 +48,5 @@ export function createRedactor(placeholder = mask): Redactor {
   };
 }
 
-/** The replacement for a whole string if masking has failed. */
+/** The notice that is shown instead of the original text if its secrets could not be masked. */
 const redactionFailedText = "(not shown: too many secrets to redact)";

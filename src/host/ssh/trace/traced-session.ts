@@ -1,4 +1,4 @@
-/** @module Wraps a session so that its requests and responses are reported as events. */
+/** @module Wraps an SSH session so that every request to the host and every response is logged. */
 import { StringDecoder } from "node:string_decoder";
 import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
@@ -11,18 +11,21 @@ const hiddenRequest = "(not shown: may contain sensitive values)";
 /** The log options that hide a request and its output because they may contain a secret. */
 export const hiddenFromLog: RequestLogOptions = { text: hiddenRequest, output: () => hiddenRequest };
 
-/** The maximum number of bytes of a stream that are decoded, and the maximum number of characters that are logged. */
+/**
+ * The limits for logging a command's stdout or stderr: how many bytes are decoded, and how many characters are logged.
+ */
 const maxLoggedBytes = 64 * 1024;
 const maxLoggedCharacters = 16 * 1024;
 
 export interface SessionTracing {
   report(event: HostEvent): void;
   /**
-   * Masks the secrets in a string. Masking precedes the final truncation, which could otherwise split a secret.
+   * Masks the secrets in a string. This runs before the string is shortened for the log, which could otherwise cut a
+   * secret in half.
    * @param isCut whether the string is only the start of the output
    */
   conceal(text: string, isCut?: boolean): string;
-  /** Returns whether user-supplied commands and their output are omitted. */
+  /** Returns whether user-supplied commands and their output are left out of the log. */
   hidesCommands(): boolean;
 }
 
@@ -30,7 +33,7 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
   const host = hostLogName(session.login);
   let requests = 0;
 
-  /** Reports a request before and after `work`. */
+  /** Logs a request, runs it by calling `work`, and then logs the result or error. */
   const traceRequest = async <T>(
     request: HostRequestKind,
     text: string,
@@ -138,7 +141,10 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
   };
 }
 
-/** Checks whether an error comes from a validation command. Such an error contains the command and its output. */
+/**
+ * Checks whether an error was caused by a file's `validate` command. The message of such an error quotes the command
+ * and its output.
+ */
 const isValidationError = (error: unknown): boolean => error instanceof HostError && error.code === "invalid";
 
 const unchangedText = (text: string): string => text;

@@ -1,6 +1,4 @@
-/**
- * @module A transport that reports its connections and channels as events.
- */
+/** @module Wraps an SSH transport so that connection attempts, disconnects and new channels are logged. */
 import { describeErrorLocation } from "../../../diagnostics/internal-error.ts";
 import { HostError } from "../host-error.ts";
 import { ChannelRefusedError, type Connection, type Transport } from "../transport/transport.ts";
@@ -51,7 +49,7 @@ const tracedConnection = (connection: Connection, host: string, report: HostEven
   },
 });
 
-/** Formats an error and its advice for the log. */
+/** Formats an error for the log, including the suggested fix if there is one. */
 export function describeError(error: unknown): string {
   if (error instanceof ChannelRefusedError) return error.message;
   if (!(error instanceof HostError)) return describeErrorLocation(error);

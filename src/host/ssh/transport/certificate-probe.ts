@@ -1,6 +1,6 @@
 /**
- * @module Fetches a server's host certificate on a separate connection. `ssh2` cannot log in with host certificates, so a
- * login never receives one and could not notice that its authority is revoked.
+ * @module Fetches a server's host certificate over a separate connection. The `ssh2` library does not support host
+ * certificates, so the real connection never sees the certificate and would not detect a revoked certificate authority.
  */
 import type { Duplex } from "node:stream";
 import ssh2 from "ssh2";
@@ -17,11 +17,12 @@ const replyMessages: readonly number[] = [31, 33];
 const maxHandshakeSize = 256 * 1024;
 
 /**
- * Starts a key exchange that prefers certificates, as OpenSSH does, and closes the stream when the server has replied.
- * No credentials are sent.
+ * Fetches the host certificate by starting a key exchange that prefers certificates, as OpenSSH does. The stream is
+ * closed as soon as the server replies, and no credentials are sent.
  *
- * @param signal closes the stream
- * @returns the unverified certificate in SSH wire format; undefined if the server has none, or shares no algorithm with us
+ * @param signal closes the stream when aborted
+ * @returns the unverified certificate in SSH wire format, or undefined if the server does not have one or the algorithm
+ *   negotiation fails
  * @throws HandshakeDroppedError if the stream ends before the reply
  */
 export function probeHostCertificate(
@@ -60,7 +61,7 @@ export function probeHostCertificate(
 type AlgorithmNameList = { readonly array: readonly string[] };
 type Direction = Readonly<Record<string, AlgorithmNameList>>;
 
-/** The part of `ssh2`'s internal KEXINIT message that is needed to build another one. */
+/** The fields of `ssh2`'s internal key exchange offer (KEXINIT) that are needed to build a modified copy. */
 interface KexInitMessage {
   readonly lists: Readonly<
     Record<"kex" | "serverHostKey", AlgorithmNameList> & Record<"cs" | "sc", Direction>
@@ -85,7 +86,10 @@ function preferCertificates(client: ssh2.Client): void {
   });
 }
 
-/** Searches the unencrypted packets that follow the version line (RFC 4253, 4.2 and 6). */
+/**
+ * Extracts the host certificate from the unencrypted packets that follow the server's SSH version line (RFC 4253, 4.2
+ * and 6). Returns undefined if it has not arrived.
+ */
 function findCertificate(received: Buffer): Buffer | undefined {
   const version = /(?<=^|\n)SSH-[^\n]*\n/.exec(received.toString("latin1"));
   if (version === null) return undefined;

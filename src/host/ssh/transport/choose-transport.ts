@@ -1,4 +1,6 @@
-/** @module Combines all transports into one that delegates each login to the transport that it selects. */
+/**
+ * @module Chooses how to connect to each host: with the built-in `ssh2` client, with the system's `ssh`, or locally.
+ */
 
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { findCertificateFile } from "../auth/private-key.ts";
@@ -27,8 +29,8 @@ export function createTransport(options: Ssh2TransportOptions = {}): Transport {
 }
 
 /**
- * Returns the transport for a login. The default is `ssh2`, or `openssh` if a certificate is configured or exists next
- * to the key file, because only OpenSSH supports certificates.
+ * Chooses the transport for a host. The default is the built-in `ssh2` client, which does not support certificates. If
+ * a certificate is configured or exists next to the key file, the default is `openssh` instead.
  */
 async function selectTransport({
   transport,

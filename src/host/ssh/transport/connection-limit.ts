@@ -9,31 +9,31 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Connection, Transport } from "./transport.ts";
 
-/** The file descriptors that are reserved for other uses, such as the program itself, the journal, keys and logs. */
+/** The number of file descriptors that are kept free for uses other than connections, such as key files and logs. */
 const reservedDescriptors = 40;
 /**
- * The file descriptors needed per connection: 2 for the built-in client (a socket and a file), and 12 if subprocesses
- * with pipes are used.
+ * The number of file descriptors that one connection needs: 2 with the built-in SSH client (a socket and a file), or 12
+ * if it runs subprocesses such as `ssh` or a proxy command.
  */
 const [socketCost, processCost] = [2, 12];
 /** The interval between checks for an idle connection. */
 const pollIntervalMs = 50;
 /**
- * How long a new connection waits for a free slot before it exceeds the limit. This prevents a deadlock if the open
- * connections are waiting for the new one.
+ * How long a new connection waits for free file descriptors before it is opened anyway. This prevents a deadlock when
+ * the open connections are themselves waiting for the new one.
  */
 const maxWaitMs = 60_000;
 
-/** A session whose connection can be closed to make room for another. */
+/** An SSH session whose idle connection can be closed to free file descriptors for another host. */
 export interface EvictableSession {
   readonly login: Login;
-  /** Closes the connection if it is idle, and returns whether it did. */
+  /** Closes the connection if it is idle. Returns true if it was closed. */
   closeIfIdle(): Promise<boolean>;
 }
 
 export interface ConnectionLimiter {
   readonly transport: Transport;
-  /** Returns the sessions that use the transport, in the order in which their connections should be closed. */
+  /** Returns the SSH sessions in the order in which they should be disconnected when file descriptors run short. */
   holders: () => Iterable<EvictableSession>;
 }
 

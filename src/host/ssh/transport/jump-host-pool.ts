@@ -1,6 +1,6 @@
 /**
- * @module Shares one connection to each jump host among all logins that use it. The connection is closed when the last
- * login releases it.
+ * @module Shares a single connection to each jump host among all the hosts behind it. The connection is closed once it
+ * is no longer in use.
  */
 import { deferred, type RefCountedResource, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
@@ -29,7 +29,7 @@ interface SharedJumpHostConnection extends RefCountedResource {
 
 /**
  * Creates an empty pool of jump host connections.
- * @param connect logs in to a jump host along its own jump path
+ * @param connect connects to a jump host, which may itself be behind other jump hosts
  */
 export function createJumpHostPool(
   connect: (jumpPath: JumpHostRoute, signal: AbortSignal) => Promise<Ssh2Connection>,
@@ -73,7 +73,7 @@ export function createJumpHostPool(
 interface AbortWatcher {
   /** Rejects with code `closed` when the signal is aborted. */
   readonly promise: Promise<never>;
-  /** Removes the listener from the signal, which may live much longer than the promise. */
+  /** Removes the abort listener to avoid a leak, because the signal may far outlive the promise. */
   forget(): void;
 }
 

@@ -8,7 +8,10 @@ import { HostError } from "../host-error.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, Login } from "../login/login.ts";
 
-/** The effective login of a host and the route by which the host is reached. */
+/**
+ * A host's resolved SSH connection settings, and how it is reached: directly, through a proxy command or through a jump
+ * host.
+ */
 export interface JumpHostRoute {
   readonly login: EffectiveLogin;
   readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpHostRoute };
@@ -21,17 +24,19 @@ export interface JumpHostRoute {
 const maxPathLength = 10;
 
 /**
- * Looks up the settings of the host and of each of its jump hosts.
- * @throws HostError with code `login_settings`, also when a jump path passes the same host twice
+ * Resolves the SSH connection settings of a host and of each jump host on the way to it.
+ * @throws HostError with code `login_settings` if a setting is invalid or the jump hosts form a loop
  */
 export function resolveJumpPath(login: Login): Promise<JumpHostRoute> {
   return resolveHop(login, []);
 }
 
 /**
- * Resolves one host of a jump path and, recursively, the route to it.
- * @param trail the `user@address:port` of each host that has been resolved so far, starting with the target
- * @param declaringLogin the login that declared the preceding jump hosts, from which they inherit omitted settings
+ * Resolves the SSH settings of one host and, recursively, of the jump hosts that lead to it.
+ * @param trail the `user@address:port` of each host resolved so far, starting with the target. It is used to detect
+ *   loops.
+ * @param declaringLogin the settings of the host that listed these jump hosts. The jump hosts inherit their defaults
+ *   from it.
  */
 async function resolveHop(
   login: Login,
@@ -52,8 +57,8 @@ async function resolveHop(
   const jumpHosts = listJumpHosts(reached);
   const last = jumpHosts.at(-1);
   if (last) {
-    // In `a,b,c`, the jump host `c` is reached through `a` and `b`. A jump host's own proxy settings apply only if it
-    // is the only entry.
+    // With `ProxyJump a,b,c`, the jump host `c` is reached through `a` and `b`. Only the first jump host in the list
+    // uses its own proxy settings.
     const before = jumpHosts.slice(0, -1);
     const jumpHost = jumpHostLogin(declaringLogin, last, before);
     return {
@@ -67,7 +72,7 @@ async function resolveHop(
 }
 
 /**
- * Returns a login's jump hosts in order.
+ * Returns the jump hosts from a host's SSH settings, in the order in which they are connected.
  * @throws HostError with code `login_settings` if `proxyJump` is invalid
  */
 export function listJumpHosts(login: Login): readonly Bastion[] {
@@ -76,8 +81,9 @@ export function listJumpHosts(login: Login): readonly Bastion[] {
 }
 
 /**
- * Builds the login for a jump host from its own settings and the settings that it inherits from `outer`.
- * @param before the declared jump hosts that lead to this one
+ * Builds the SSH connection settings for a jump host. Its own settings override the ones inherited from the target host
+ * (`outer`).
+ * @param before the jump hosts that come before this one in the chain
  */
 export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly Bastion[]): Login {
   const {
@@ -116,7 +122,8 @@ export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly 
     become: false,
     ...(before.length > 0 ? { bastions: before } : {}),
     inheritsHostKeyChecking: !isOwn("hostKeyChecking"),
-    // The jump host's ssh_config decides its port and user, and the settings that the outer login leaves unset.
+    // Flag these settings as defaults, so that the jump host's ssh_config entry can override them: the port, the user,
+    // and any setting that was not set explicitly for the target host.
     defaulted: (
       ["port", "user", "hostKeyChecking", "knownHostsFile", "connectTimeout", "keepalive"] as const
     ).filter((name) => !isOwn(name) && (["port", "user"].includes(name) || outer.defaulted?.includes(name))),

@@ -1,4 +1,4 @@
-/** @module A transport that manages the controller itself without SSH. Each channel is a local process. */
+/** @module A transport that manages the local machine without SSH, by running each command as a local process. */
 
 import { userInfo } from "node:os";
 import { startProgram } from "../../../platform/process/start.ts";

@@ -11,9 +11,9 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 
 /**
- * Returns the login's allowed algorithms in the format of `ssh2`.
+ * Returns the algorithms that are allowed for a host, in the format that the `ssh2` library expects.
  * @param keyTypes the host key types to prefer, so that the host presents a key that is already known
- * @throws HostError with code `login_settings` if a list contains no supported algorithm
+ * @throws HostError with code `login_settings` if a list does not contain any supported algorithm
  */
 export function offeredAlgorithms(login: EffectiveLogin, keyTypes: readonly string[]): ssh2.Algorithms {
   const { algorithms, host } = login;
@@ -41,7 +41,7 @@ function sortPreferredFirst(all: readonly string[], keyTypes: readonly string[])
   return [...all.filter(isPreferred), ...all.filter((algorithm) => !isPreferred(algorithm))];
 }
 
-/** The result of the key exchange, as `ssh2` reports it. */
+/** The algorithms that client and server agreed on in the key exchange, as reported by `ssh2`. */
 export interface NegotiatedAlgorithms {
   readonly kex: string;
   readonly serverHostKey: string;

@@ -1,23 +1,24 @@
 /**
- * @module Converts a login's explicit settings to arguments for the system's `ssh`, which takes all other settings from
- * its configuration files. The arguments never contain secrets.
+ * @module Converts a host's explicit SSH settings to command-line arguments for the system's `ssh`, which reads all
+ * other settings from its own configuration files. The arguments never contain secrets.
  */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 
-/** The temporary agent and host key options that were prepared for one `ssh` process. */
+/** The temporary ssh-agent and the host key options that were prepared for one `ssh` process. */
 export interface PreparedCredentials {
-  /** The socket of the private agent that holds the login's `private_key`. */
+  /** The socket of the temporary ssh-agent that holds the key from the `private_key` setting. */
   readonly agentSocket: string | undefined;
-  /** The options that restrict `ssh` to the login's `host_key`. */
+  /** The options that make `ssh` accept only the key from the `host_key` setting. */
   readonly hostKey: readonly string[] | undefined;
 }
 
 /**
- * Returns the `ssh` arguments for a login.
- * @param login the login as the user configured it
- * @param effective the login with `ssh_config` applied, for values such as timeouts that Conn3x also enforces itself
+ * Returns the `ssh` arguments for connecting to a host.
+ * @param login the connection settings as the user configured them
+ * @param effective the same settings with `ssh_config` applied, for values such as timeouts that Conn3x also enforces
+ *   itself
  */
 export function opensshArguments(
   login: Login,
@@ -44,14 +45,14 @@ export function opensshArguments(
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
-    // If ssh_config relaxes host key checking, do not pass the option. ssh then decides itself, including any
-    // `Match exec` blocks, which Conn3x ignores.
+    // If ssh_config relaxes host key checking, leave the option out so that ssh evaluates the file itself. Unlike
+    // Conn3x, ssh honours `Match exec` blocks.
     ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
       ? option("StrictHostKeyChecking", strictHostKeyCheckingValues[hostKeyChecking])
       : []),
     ...algorithmOptions(login, option),
     ...option("ConnectTimeout", Math.max(1, Math.ceil(effective.connectTimeout))),
-    // The transport implements retries itself.
+    // Conn3x retries failed connections itself, so `ssh` should try only once.
     ...option("ConnectionAttempts", 1),
     ...option("ServerAliveInterval", Math.ceil(effective.keepalive)),
     ...option("ServerAliveCountMax", effective.keepaliveCount),
@@ -86,7 +87,7 @@ function identityOptions(
   ];
 }
 
-/** Returns the `ssh` options for the algorithm settings of a login. */
+/** Returns the `ssh` options for a host's algorithm settings, such as `Ciphers` and `MACs`. */
 function algorithmOptions(
   login: Login,
   option: (name: string, value: string | number) => string[],

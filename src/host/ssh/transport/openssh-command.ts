@@ -19,18 +19,18 @@ export interface OpensshCommand {
   /** The arguments of the `ssh` process for the target host, excluding the address. */
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Releases the private agents that the command uses. */
+  /** Releases the temporary ssh-agent processes that hold the keys for this command. */
   release(): void;
 }
 
 /** The prefix of the line that a jump host's wrapper script prints if its `ssh` fails. */
 export const jumpHostFailurePrefix = "conn3x: on the way: ";
 
-/** The services that are needed to prepare an `ssh` command. */
+/** The helpers that supply keys and passphrases, and report warnings, while an `ssh` command is prepared. */
 export interface OpensshCommandDependencies {
   readonly agents: PrivateAgentPool;
   readonly passphrases: PassphraseProvider | undefined;
-  /** Called for each host on the path for which weak algorithms are allowed. */
+  /** Called with a warning if the target host or a jump host is configured to allow weak algorithms. */
   warn?(text: string): void;
 }
 
@@ -104,8 +104,8 @@ export async function prepareOpensshCommand(
 }
 
 /**
- * Checks whether `ssh` must be allowed to prompt for a secret. An inline `private_key` needs no prompt, because the
- * private agent has already decrypted it.
+ * Checks whether `ssh` must be allowed to prompt for a password or passphrase. An inline `private_key` does not need a
+ * prompt, because it is already loaded into a temporary ssh-agent.
  */
 const needsAskpass = ({ password, passphrase, privateKey }: Login): boolean =>
   password !== undefined || (passphrase !== undefined && privateKey === undefined);
@@ -127,7 +127,10 @@ function jumpHostProgram({ address }: Login, index: number, args: readonly strin
 /** The HostKeyAlias under which `ssh` looks up a pinned host key. */
 const pinnedHostAlias = "conn3x-host";
 
-/** Returns the `ssh` options that accept only the login's `host_key`, or undefined if it is not set. */
+/**
+ * Returns the options that make `ssh` accept only the key from the `host_key` setting, or undefined if that setting is
+ * not used.
+ */
 async function hostKeyOptions(
   { hostKey, host }: Login,
   directory: string,

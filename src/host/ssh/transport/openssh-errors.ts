@@ -5,7 +5,8 @@ import type { Login } from "../login/login.ts";
 import { jumpHostFailurePrefix } from "./openssh-command.ts";
 
 /**
- * Returns the type of a transient connection failure in the output of `ssh`, or undefined if a retry would not help.
+ * Classifies a failed connection as `refused` or `dropped` from the error output of `ssh`. Returns undefined if a retry
+ * would not help.
  */
 export function classifyTransientFailure(stderr: string): "dropped" | "refused" | undefined {
   const jumpHost = findFailedJumpHost(stderr);
@@ -27,7 +28,7 @@ function isRefused(stderr: string): boolean {
   );
 }
 
-/** Returns the error for a failed connection attempt, based on the end of the standard error of `ssh`. */
+/** Builds the error for a failed connection attempt from the last lines that `ssh` wrote to stderr. */
 export function opensshError(login: Login, stderr: string): HostError {
   const jumpHost = findFailedJumpHost(stderr);
   if (jumpHost !== undefined) return jumpHostError(login, jumpHost, stderr);
@@ -53,7 +54,9 @@ const findFailedJumpHost = (stderr: string): string | undefined =>
     ?.slice(jumpHostFailurePrefix.length)
     .trim();
 
-/** Returns the output that precedes a jump host's failure line, which describes that jump host. */
+/**
+ * Returns the error output of a failed jump host's `ssh`, which is everything before the line that reports the failure.
+ */
 const jumpHostOutput = (jumpHost: string, stderr: string): string =>
   stderr.split(`${jumpHostFailurePrefix}${jumpHost}`)[0]!;
 
@@ -69,8 +72,8 @@ function jumpHostError(login: Login, jumpHost: string, stderr: string): HostErro
 }
 
 /**
- * Returns an error if `ssh` accepted a new host key but could not record it, because the next run would then accept any
- * key.
+ * Returns an error if `ssh` accepted a new host key but could not save it to known_hosts. Without a saved key, the next
+ * run would accept any key.
  */
 export function checkKeyRecorded(login: Login, stderr: string): HostError | undefined {
   const file = /^Failed to add the host to the list of known hosts \((.*)\)\./m.exec(stderr)?.[1];
@@ -82,7 +85,7 @@ export function checkKeyRecorded(login: Login, stderr: string): HostError | unde
 interface OpensshFailureKind {
   readonly code: HostErrorCode;
   readonly message: (login: Login) => string;
-  /** Whether the last lines of the output are included in the error's advice. */
+  /** Whether to append the last lines of the `ssh` output to the error message. */
   readonly detail?: true;
 }
 
@@ -109,7 +112,7 @@ function classifyFailure(login: Login, stderr: string): OpensshFailureKind {
   if (/Bad configuration option|bad configuration options|Could not create directory/.test(stderr)) {
     return { code: "login_settings", message: ({ host }) => `ssh rejected the settings for ${host}` };
   }
-  // ssh uses this name for the peer of a proxy command.
+  // `ssh` prints "UNKNOWN port 65535" instead of the server's address when it connects through a proxy command.
   if (/UNKNOWN port 65535/.test(stderr)) {
     return {
       code: "unreachable",
@@ -117,7 +120,8 @@ function classifyFailure(login: Login, stderr: string): OpensshFailureKind {
       detail: true,
     };
   }
-  // A connection that was closed before the key exchange also produces a kex_exchange_identification line.
+  // `ssh` also prints "Connection closed by" if the connection drops before the key exchange, which is not an
+  // authentication failure.
   if (/Connection closed by .* port/.test(stderr) && !isDroppedEarly(stderr)) {
     return {
       code: "unreachable",

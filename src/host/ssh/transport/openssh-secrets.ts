@@ -10,7 +10,9 @@ import askpassScript from "./askpass.sh";
 
 type LoginSecrets = Pick<Login, "password" | "passphrase">;
 
-/** Checks whether a login has a password or passphrase for the askpass program to provide. */
+/**
+ * Checks whether the SSH settings include a password or passphrase that must be passed to `ssh` through SSH_ASKPASS.
+ */
 export const hasAskpassSecret = ({ password, passphrase }: LoginSecrets): boolean =>
   password !== undefined || passphrase !== undefined;
 
@@ -40,10 +42,10 @@ export function askpassEnvironment(program: string, logins: readonly LoginSecret
 }
 
 /**
- * Writes a shell wrapper that keeps passwords from the programs that `ssh` starts. A ProxyJump or ProxyCommand inherits the
- * askpass program, which would otherwise send the host's password to the jump host. `ssh` runs both through `$SHELL`.
+ * Writes a `$SHELL` wrapper that stops a ProxyJump or ProxyCommand from using the target host's password. `ssh` starts
+ * both through `$SHELL`, and they inherit SSH_ASKPASS, so the password could otherwise be sent to the jump host.
  *
- * @param path in a private directory
+ * @param path the file to write, which must be in a private directory
  * @returns the environment variables for `ssh`
  */
 export async function writeProxyShell(path: string): Promise<NodeJS.ProcessEnv> {

@@ -26,11 +26,11 @@ import { ChannelRefusedError } from "./transport.ts";
 
 /** How long the master process may take to exit before it is killed. */
 const exitTimeoutMs = 1000;
-/** The time after which a channel without output is assumed to be open, because `ssh` does not report that event. */
+/** `ssh` does not report when a channel has opened, so a silent channel is assumed to be open after this delay. */
 const assumeOpenAfterMs = 500;
 /**
- * When a connection drops, its channels may close before the `ssh` master process exits. This is how long to wait for
- * that exit.
+ * How long to wait for the `ssh` master process to exit after a channel has failed. When a connection drops, its
+ * channels may close before the master exits.
  */
 const masterExitGraceMs = 500;
 
@@ -76,7 +76,8 @@ export function createOpensshTransport(
 }
 
 /**
- * Starts the master process. Returns the connection, or the standard error of `ssh` if it exited without connecting.
+ * Starts the `ssh` ControlMaster process. Returns the connection, or the error output of `ssh` if it exited without
+ * connecting.
  */
 async function startMaster(
   login: Login,
@@ -113,7 +114,8 @@ async function startMaster(
     if (signal.aborted) abort();
     master.on("error", (error) => outcome.reject(sshStartError(login, error)));
     master.on("close", () => outcome.resolve(false));
-    // LocalCommand runs after the login has succeeded and the control socket exists.
+    // `ssh` runs the LocalCommand (`echo up`) once it has logged in and created the control socket, so any output means
+    // success.
     master.stdout.on("data", () => outcome.resolve(true));
     try {
       if (await outcome.promise) {
@@ -166,9 +168,9 @@ function masterArguments(login: Login, common: readonly string[], socket: string
 interface MasterProcess {
   readonly master: ChildProcessWithoutNullStreams;
   readonly socket: string;
-  /** Releases the private agents and removes the temporary directory. */
+  /** Releases the temporary ssh-agent processes and removes the temporary directory. */
   leave(): Promise<void>;
-  /** Returns the end of the process's standard error. */
+  /** Returns the most recent error output of the `ssh` process. */
   reported(): string;
 }
 

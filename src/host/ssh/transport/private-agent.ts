@@ -23,7 +23,7 @@ export interface AgentLease {
 
 export interface PrivateAgentPool {
   /**
-   * Returns a lease on an agent that holds only the login's `privateKey`.
+   * Returns a reference to an ssh-agent that holds only the given `privateKey`, and starts the agent if necessary.
    * @throws HostError with code `login_settings` if the key or its passphrase is unusable
    */
   acquire(login: Login): Promise<AgentLease>;
@@ -65,7 +65,8 @@ export function createPrivateAgentPool(): PrivateAgentPool {
 async function startAgent(login: Login): Promise<RunningAgent> {
   const { path: directory, remove } = await makeShortRunDirectory();
   const socket = join(directory, "s");
-  // The agent exits a few seconds after its command does, so it is cleaned up even if Conn3x is killed.
+  // ssh-agent exits shortly after its child command does. `cat` exits when our pipe closes, so the agent stops even if
+  // Conn3x is killed.
   const command = startProgram("ssh-agent", ["-a", socket, "sh", "-c", "echo $SSH_AGENT_PID; exec cat"], {
     stdio: ["pipe", "pipe", "ignore"],
   });
@@ -93,7 +94,10 @@ function endProcess(pid: number): void {
   }
 }
 
-/** Waits for ssh-agent to run its command, by which time the socket exists, and returns the agent's process ID. */
+/**
+ * Waits until ssh-agent is ready and returns its process ID. The agent starts its child command only after it has
+ * created the socket.
+ */
 function waitForAgent(login: Login, command: ChildProcessByStdio<Writable, Readable, null>): Promise<number> {
   return new Promise((resolve, reject) => {
     const fail = (why: string): void => {
@@ -128,7 +132,7 @@ async function addKey(login: Login, socket: string, directory: string): Promise<
     SSH_AUTH_SOCK: socket,
   });
   if (reported === undefined) return;
-  // Parsing the key here throws a more specific error for most problems.
+  // ssh-add rejected the key. Parse it ourselves, because that usually throws a more specific error.
   await loadConfiguredKey(login);
   const message = `The key in private_key cannot be used: ${reported}`;
   throw new HostError("login_settings", login.host, message, "The key must be in OpenSSH or PEM format.");

@@ -6,7 +6,7 @@ import { HostError } from "../host-error.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
 
 export interface ProcessChannel extends Channel {
-  /** Closes the channel with an error because its connection has ended. `closed` is reported at most once. */
+  /** Closes the channel with an error after its connection has ended. The `closed` event fires at most once. */
   reportConnectionLoss(why: HostError): void;
 }
 
@@ -19,7 +19,7 @@ export interface ProcessChannel extends Channel {
 export function waitForSpawn(child: ChildProcess, host: string, program: string): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once("spawn", resolve);
-    // The listener remains registered, because a failure to send a signal also emits this event.
+    // Use `on` rather than `once`, because the process also emits `error` later if a signal cannot be delivered.
     child.on("error", (error) =>
       reject(
         new HostError(

@@ -1,4 +1,4 @@
-/** @module Manages the connection of a session. It is opened on first use and reopened after it was lost. */
+/** @module Manages the SSH connection to a host. The connection is opened on first use, and reopened if it is lost. */
 import { needsDialogue } from "../auth/become-prompt.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -11,13 +11,13 @@ import type { Transport } from "./transport.ts";
 
 export interface ReconnectingConnection {
   /**
-   * Returns the channel pool, and connects if necessary.
-   * @throws HostError if the login fails
+   * Returns the pool of SSH channels to the host, and connects first if necessary.
+   * @throws HostError if connecting or authenticating fails
    */
   channels(): Promise<ChannelPool>;
   /**
-   * Returns the fact shell, and opens it if necessary.
-   * @throws HostError if the login fails or the shell cannot be started
+   * Returns the persistent shell that runs queries on the host, and starts it first if necessary.
+   * @throws HostError if the connection fails or the shell cannot be started
    */
   facts(): Promise<FactShell>;
   /** Returns whether shells on this host are opened with a terminal. */
@@ -28,7 +28,10 @@ export interface ReconnectingConnection {
   end(): Promise<void>;
 }
 
-/** How long a failure is cached. Without the cache, a plan would wait for an unreachable host again for each step. */
+/**
+ * How long a connection failure is cached. Without the cache, a plan would wait for an unreachable host to time out
+ * once per step.
+ */
 const failureCacheMs = 30_000;
 
 /** A connection that is open or being opened. */
@@ -52,8 +55,8 @@ export interface ConnectionLifecycleEvents {
 }
 
 /**
- * Creates a link that connects on first use.
- * @param time the read budget for the link's fact shells
+ * Creates an SSH connection that is opened on first use, and reopened if it is lost.
+ * @param time limits how long queries in the host's persistent shell may take
  */
 export function createHostLink(
   login: Login,
@@ -62,7 +65,7 @@ export function createHostLink(
   events: ConnectionLifecycleEvents,
 ): ReconnectingConnection {
   let line: ActiveConnection | undefined;
-  // doas reads passwords from a terminal only.
+  // doas only accepts a password from a terminal, so request one from the start.
   let terminal = needsDialogue(login, false) && login.becomeMethod === "doas";
 
   const connect = (): ActiveConnection => {

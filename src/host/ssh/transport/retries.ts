@@ -1,4 +1,4 @@
-/** @module Decides whether a failed connection attempt is retried, and after which delay. */
+/** @module Decides whether to retry a failed connection attempt, and how long to wait first. */
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
@@ -26,8 +26,8 @@ export const retryDelay = (attempts: number): number =>
   (backoffMs[attempts - 1] ?? backoffMs.at(-1)!) * (0.75 + Math.random() / 2);
 
 /**
- * Checks whether another connection attempt is allowed. Unless the login sets `retries`, a refused connection is not
- * retried, because it usually means that no server is listening.
+ * Checks whether another connection attempt is allowed. A refused connection usually means that no server is listening,
+ * so it is retried only if `retries` is set.
  * @param failure `dropped` if the connection was closed before the key exchange, `refused` if it was never established
  * @param attempts the number of attempts so far
  */

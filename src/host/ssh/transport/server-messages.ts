@@ -1,6 +1,6 @@
 /**
- * @module Captures messages of the server that `ssh2` does not expose during a login: text sent instead of the SSH greeting,
- * PAM messages without a prompt, the reason for a disconnect, and partial success of a key.
+ * @module Captures server messages that the `ssh2` library does not expose while logging in: text sent before the SSH
+ * version line, informational PAM messages, the reason for a disconnect, and partial authentication success.
  */
 import type { Duplex } from "node:stream";
 import type { Client } from "ssh2";
@@ -10,8 +10,8 @@ export interface ServerMessageEvents {
   /** Called with a human-readable message from the server. */
   message(text: string): void;
   /**
-   * Called for an authentication failure, with the methods that can continue and whether the offer was a partial
-   * success (RFC 4252, 5.1).
+   * Called when the server rejects an authentication attempt, with the methods that may be tried next. `partial` is
+   * true if the credential was valid but another one is also required (RFC 4252, 5.1).
    */
   authFailure(methods: readonly string[], partial: boolean): void;
   /** Called when the host requires a password change. */
@@ -38,7 +38,7 @@ export function captureGreeting(stream: Duplex, reported: (text: string) => void
     if (text.trim() !== "") reported(Buffer.from(text, "latin1").toString("utf8"));
     greeting = "";
   };
-  // These listeners must run before those that turn the end of the stream into an error.
+  // Prepend the listeners, so that the server's message is captured before the closed stream is reported as an error.
   stream.on("data", take).prependListener("end", end).prependListener("close", end);
 }
 
@@ -83,7 +83,7 @@ export function captureServerMessages(client: Client, events: ServerMessageEvent
     events.authFailure(Array.isArray(methods) ? methods.map(String) : [], partial === true),
   );
   intercept("USERAUTH_INFO_REQUEST", (name, instructions, prompts) => {
-    // Requests with prompts are reported by the keyboard-interactive handler.
+    // Skip requests that contain prompts, because the keyboard-interactive handler already reports their text.
     if (Array.isArray(prompts) && prompts.length > 0) return;
     record(name);
     record(instructions);

@@ -18,7 +18,10 @@ export interface Ssh2ChannelDependencies {
   endError(): HostError;
   /** Closes the connection because the host has violated the protocol. */
   fail(why: string): void;
-  /** Records bytes of channel data, so that they do not count as unsolicited traffic. */
+  /**
+   * Counts bytes received as command output, so that they are exempt from the limit on unsolicited traffic from the
+   * host.
+   */
   recordRequestedBytes(bytes: number): void;
 }
 
@@ -36,8 +39,8 @@ export class TerminalRefusedError extends Error {
 }
 
 /**
- * The options for a raw terminal (RFC 4254, 8). The modes are part of the request, because input that arrived before an
- * `stty` command would be echoed.
+ * The options for a raw terminal (RFC 4254, 8). Echo is disabled in the terminal request itself, because a later `stty`
+ * command would be too late for input that has already been sent.
  */
 const rawTerminal: PseudoTtyOptions = {
   term: "dumb",
@@ -155,7 +158,10 @@ export function wrapStream(
     }),
   );
   const usable = (): boolean => open && !context.getCloseError() && stream.writable;
-  /** Runs a stream operation and closes the connection if it throws, which `ssh2` does when it can no longer send. */
+  /**
+   * Runs a stream operation, and closes the connection if the operation throws. `ssh2` throws when it can no longer
+   * send data.
+   */
   const attempt = (work: () => void): void => {
     try {
       work();
@@ -169,7 +175,8 @@ export function wrapStream(
     },
     async drained() {
       while (usable()) {
-        // If the host grants an unlimited window, only the socket applies backpressure.
+        // Check the socket as well as the channel. If the host advertises a huge SSH flow-control window, only the
+        // socket's buffer fills up.
         const full = [stream, context.socket].find((one) => one.writableNeedDrain);
         if (full === undefined) return;
         await waitForDrain(full, stream);

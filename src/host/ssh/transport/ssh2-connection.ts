@@ -1,6 +1,6 @@
 /**
- * @module Adapts an authenticated `ssh2` client to the {@link Connection} interface. Any failure closes only this
- * connection and is reported as an error of its host, so a misbehaving host cannot affect others.
+ * @module Adapts an authenticated `ssh2` client to the {@link Connection} interface. A failure closes only the affected
+ * connection and is reported for that host, so a misbehaving host cannot disrupt the others.
  */
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
@@ -32,7 +32,7 @@ export interface Ssh2Connection extends Connection {
   forward(address: string, port: number): Promise<Duplex>;
 }
 
-/** The socket of an authenticated client and the monitor of its traffic. */
+/** The socket of an authenticated SSH client, together with the monitor that enforces its traffic limits. */
 export interface MonitoredSocket {
   readonly socket: Duplex;
   readonly traffic: TrafficMonitor;
@@ -71,8 +71,8 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
   const fail = (why: string): void => {
     if (isDead) return;
     reason = why;
-    // A forwarded stream only closes once the jump host confirms it, so the connection is marked as dead without
-    // waiting.
+    // Mark the connection as dead right away. A stream through a jump host would not emit `close` until the jump host
+    // confirmed it.
     socket.destroy();
     die();
   };
@@ -173,7 +173,10 @@ function openForward(
   });
 }
 
-/** RFC 4254, 5.1: SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. */
+/**
+ * The SSH error code for a forwarding request that the server's policy forbids (SSH_OPEN_ADMINISTRATIVELY_PROHIBITED,
+ * RFC 4254, 5.1).
+ */
 const prohibitedReason = 1;
 
 function forwardingError(
@@ -217,10 +220,10 @@ interface ClientInternals {
 }
 
 /**
- * Reports the streams of an `ssh2` client as soon as they exist. `ssh2` returns a channel only after the host has accepted the
- * command, but the host can send data before that.
+ * Calls `onStream` for each new channel stream as soon as `ssh2` creates it. The public API returns a channel only
+ * after the host has accepted the command, but the host can send data before that.
  *
- * @param onStream called for both streams of a channel when the host has opened it
+ * @param onStream called once for a channel's stdout and once for its stderr
  */
 function watchStreams(
   client: Client,

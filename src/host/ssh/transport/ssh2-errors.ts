@@ -44,8 +44,8 @@ export function loginTimeoutError(login: Login, { stage, reported }: LoginProgre
 }
 
 /**
- * Returns the error for a connection that the host closed without an error. Its earlier messages may give the reason,
- * such as an expired account (RFC 4252, 5.4).
+ * Builds the error for a host that closed the connection before authentication finished. The error includes any earlier
+ * messages from the server, which may give a reason such as an expired account (RFC 4252, 5.4).
  */
 export function closedEarlyError(
   login: Login,
@@ -136,8 +136,8 @@ export interface Ssh2Error extends Error {
 }
 
 /**
- * Returns the message of an error from `ssh2`, the system or the host. Any other error was thrown while parsing a
- * malformed packet, and is described as a protocol violation.
+ * Describes an error from `ssh2`, the operating system or the host. An error without a `level` or `code` comes from
+ * parsing a malformed packet, so it is described as a protocol violation.
  */
 export function describeSsh2Error(error: Ssh2Error): string {
   const isKnown = error.level !== undefined || error.code !== undefined;

@@ -42,7 +42,7 @@ export type ServerStreamOpener = (signal: AbortSignal) => Promise<ServerStream>;
 /** The options for one login attempt. */
 export interface LoginAttemptOptions {
   readonly open: ServerStreamOpener;
-  /** The host key types to prefer, in addition to the types of the known keys. */
+  /** The host key types to prefer, in addition to the types that are already on record for this host. */
   readonly keyTypes: readonly string[];
   /** The timeout for the whole attempt in milliseconds. */
   readonly limit: number;
@@ -105,7 +105,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions)
   if (signal.aborted) abort();
 
   const fail = (error: Ssh2Error): void => {
-    // An agent error only fails the current offer, and `ssh2` continues with the next one.
+    // An ssh-agent error affects only the key that is being tried, and `ssh2` moves on to the next one.
     if (error.level === "agent") return;
     outcome.reject(
       findRootCause(login, progress) ?? translateSsh2Error(login, progress, error, authentication),
@@ -128,7 +128,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions)
     progress.opened = opened;
     if (stop.signal.aborted) return void opened.stream.destroy();
     progress.stage = "exchanging keys";
-    // This listener runs before `ssh2` has set the error's level.
+    // This listener runs before `ssh2` has tagged the error with a `level`, so set the level here.
     opened.stream.prependListener("error", (error) => fail(Object.assign(error, { level: "client-socket" })));
     client.connect({
       ...connectConfig(login, policy, attempt, progress),
@@ -169,7 +169,10 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions)
   }
 }
 
-/** Opens the stream for a login, after checking the host's certificate on another stream if the policy requires that. */
+/**
+ * Opens the stream to the host's sshd. If the host certificate must be checked, it is first fetched over a separate
+ * connection.
+ */
 async function openChecked(
   open: ServerStreamOpener,
   { checkCertificate }: HostKeyPolicy,
@@ -198,7 +201,7 @@ function toAuthenticatedLogin(
   return { user, port, key: key === undefined ? null : text(key), hostKey: text(hostKey) };
 }
 
-/** Advances the login stage after the key exchange, and passes the result of the first exchange to `negotiated`. */
+/** Sets the progress to "logging in" after the key exchange, and calls `negotiated` once with the agreed algorithms. */
 function trackHandshake(
   client: ssh2.Client,
   progress: LoginAttemptState,
@@ -210,7 +213,7 @@ function trackHandshake(
   client.once("handshake", negotiated);
 }
 
-/** Stores the server's messages in the login state for use in errors. */
+/** Saves the server's messages in `progress`, so that they can be quoted if authentication fails. */
 function collectServerMessages(
   client: ssh2.Client,
   { stream }: ServerStream,
@@ -313,7 +316,8 @@ function createAuthHandler(
   report: LoginAttemptOptions["report"],
   failed: (error: unknown) => void,
 ): AuthHandlerMiddleware {
-  // The arguments are ignored because `ssh2` does not report the partial success of an agent key.
+  // Read the server's last response from `progress` instead of the arguments, because `ssh2` does not report partial
+  // authentication success for ssh-agent keys.
   return (_accepted, _partial, offer) => {
     const { methods: accepted, partial } = progress.lastAuthFailure ?? { methods: null, partial: false };
     delete progress.lastAuthFailure;

@@ -20,13 +20,13 @@ import { logIn, openTcp, type ServerStreamOpener } from "./ssh2-login.ts";
 import type { LoginWarning, Transport } from "./transport.ts";
 
 export interface Ssh2TransportOptions {
-  /** Provides the passphrase for an encrypted key if the login does not set one. */
+  /** Supplies the passphrase for an encrypted key if the SSH settings do not include it. */
   readonly passphrases?: PassphraseProvider;
-  /** The maximum number of concurrent logins (default: 64). */
+  /** The maximum number of SSH handshakes that run at the same time (default: 64). */
   readonly handshakes?: number;
-  /** Receives warnings about a login, once per connection. */
+  /** Receives warnings about SSH settings, such as weak algorithms, each time a connection is opened. */
   warn?(warning: LoginWarning): void;
-  /** Receives progress events for a login, such as host key checks, offered credentials and retries. */
+  /** Receives progress events while connecting, such as host key checks, offered credentials and retries. */
   readonly report?: HostEventReporter;
 }
 
@@ -41,8 +41,8 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
       options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
     const passphrase = await options.passphrases?.(jumpPath.login);
     const login = passphrase === undefined ? jumpPath.login : { ...jumpPath.login, passphrase };
-    // Connect to the jump host before taking a slot in the handshake semaphore. Otherwise, logins that are waiting for
-    // the jump host could take every slot and deadlock.
+    // Connect to the jump host before acquiring the semaphore that limits concurrent handshakes. Otherwise the hosts
+    // behind it could hold every slot while they wait for it, which would deadlock.
     const jumpHost =
       via !== "network" && "jumpHost" in via
         ? await acquireJumpHost(jumpHosts, login, via.jumpHost, signal)
@@ -109,7 +109,7 @@ async function acquireJumpHost(
   }
 }
 
-/** Converts an error of a jump host to an error of the target host, with a message that names both. */
+/** Wraps a jump host's error so that it is reported for the target host. The message names both hosts. */
 function wrapJumpHostError(login: EffectiveLogin, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
@@ -123,7 +123,7 @@ function collectWarnings({ login, via }: JumpHostRoute): readonly string[] {
   ];
 }
 
-/** Logs in, and retries after transient failures until the login's connect timeout expires. */
+/** Connects and authenticates, retrying transient failures until the connect timeout expires. */
 async function logInWithRetries(
   login: EffectiveLogin,
   open: ServerStreamOpener,

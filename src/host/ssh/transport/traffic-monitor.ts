@@ -1,24 +1,27 @@
 /**
- * @module Limits the unsolicited traffic that a host may send (ignored packets, requests, banners), and the data queued for a
- * host that does not read.
+ * @module Protects against misbehaving hosts. It limits how much unsolicited data a host may send, such as banners or
+ * ignored packets, and how much outgoing data may queue up if a host stops reading.
  */
 import type { Duplex } from "node:stream";
 
 export interface TrafficMonitor {
-  /** Records bytes of requested data, so that they do not count as unsolicited. */
+  /**
+   * Counts bytes of expected data, such as command output, so that they are exempt from the limit on unsolicited
+   * traffic.
+   */
   recordRequestedBytes(bytes: number): void;
 }
 
 /** The maximum amount of unsolicited data that a host may send. */
 const maxUnsolicitedBytes = 16 * 1024 * 1024;
 /**
- * The protocol overhead that is allowed per requested byte. A packet with one byte of output takes at least 44 bytes
- * (RFC 4253, 6).
+ * The bytes of SSH protocol overhead that are tolerated for each byte of command output. A packet that carries a single
+ * byte is at least 44 bytes long (RFC 4253, 6).
  */
 const packetOverhead = 64;
 /**
- * The maximum amount of data that may be queued on the socket. Channel data is limited separately by the channel's
- * window.
+ * The maximum amount of outgoing data that may be queued on the socket. Channel data is limited separately by SSH flow
+ * control.
  */
 const maxUnreadBytes = 64 * 1024 * 1024;
 

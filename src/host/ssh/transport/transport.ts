@@ -1,13 +1,13 @@
 /**
  * @module Defines the transport interfaces. A transport opens connections, a connection opens channels, and a channel
  * runs one command line with stdin, stdout and stderr.
- * The higher layers (shell start-up, the fact shell, commands and file writes) use only these interfaces.
- * `transport-contract.ts` tests the behaviour that every implementation must have.
+ * The code that runs shells and commands or uploads files depends only on these interfaces. `transport-contract.ts`
+ * tests the behaviour that every implementation must provide.
  */
 import type { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
-/** A warning about a login that does not prevent the connection attempt. */
+/** A warning about a host's SSH settings. It does not prevent the connection attempt. */
 export interface LoginWarning {
   /** The topic of the warning: an ignored `ssh_config` directive, or weak algorithms. */
   readonly about: "ssh_config" | "algorithms";
@@ -17,7 +17,7 @@ export interface LoginWarning {
 /** A way to connect to hosts: the `ssh2` package, the system's `ssh`, or local processes. */
 export interface Transport {
   /**
-   * Connects and logs in within the login's `connectTimeout`.
+   * Connects to a host and authenticates within `connectTimeout`.
    * @param signal aborts the attempt, which then rejects with code `closed`
    * @throws HostError with a code such as `unreachable`, `login_refused`, `login_settings`, `host_key_changed` or
    *   `host_key_unknown`
@@ -33,8 +33,8 @@ export interface AuthenticatedLogin {
   readonly user: string;
   readonly port: number;
   /**
-   * The public key that the host accepted last. It is null if another method was used, and absent if the transport
-   * cannot determine it.
+   * The user's public key that the host accepted (the last one, if several were required). It is null for other
+   * authentication methods, and undefined if the transport cannot determine it.
    */
   readonly key?: string | null;
   readonly hostKey?: string;
@@ -42,7 +42,7 @@ export interface AuthenticatedLogin {
 
 /** An authenticated connection to a host. */
 export interface Connection {
-  /** The details of the login. It is absent for the local transport. */
+  /** The user, port and keys that were used to log in. Not set for the local transport. */
   readonly authenticated?: AuthenticatedLogin;
   /**
    * Runs `command` with the login shell on a new channel.
@@ -52,13 +52,19 @@ export interface Connection {
    * @throws HostError with code `lost` if the connection was lost, or `closed` after {@link end}
    */
   open(command: string, events: ChannelEvents, terminal?: boolean): Promise<Channel>;
-  /** Resolves when the connection has ended: to the error if it was lost, or to undefined after {@link end}. */
+  /**
+   * Resolves when the connection has ended. The value is the error if the connection was lost, or undefined if
+   * {@link end} closed it.
+   */
   readonly ended: Promise<HostError | undefined>;
   /** Closes the connection. It resolves within about a second, even if the host does not respond. */
   end(): Promise<void>;
 }
 
-/** The events of a channel. No event occurs before {@link Connection.open} has resolved or after `closed`. */
+/**
+ * The callbacks for a channel's output and exit. They are never called before {@link Connection.open} has resolved, or
+ * after `closed`.
+ */
 export interface ChannelEvents {
   stdout(chunk: Buffer): void;
   stderr(chunk: Buffer): void;
@@ -86,7 +92,10 @@ export interface Channel {
   close(): void;
 }
 
-/** The host refused a further channel on this connection (`MaxSessions`). */
+/**
+ * The error for a host that refuses to open another channel on a connection, usually because of sshd's `MaxSessions`
+ * limit.
+ */
 export class ChannelRefusedError extends Error {
   override readonly name = "ChannelRefusedError";
 }

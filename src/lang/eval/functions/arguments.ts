@@ -1,6 +1,6 @@
 /**
- * @module Provides helpers for declaring function parameters and reading arguments. The readers assume that an argument
- * has already been converted, is known and is not null.
+ * @module Provides helpers for declaring function parameters and reading arguments. The helpers that read an argument
+ * assume that it is known, is not null and has already been converted to the parameter's type.
  */
 
 import { BigFloat } from "../../../values/big-float.ts";
@@ -26,7 +26,7 @@ export const parameter = (name: string, type: Type, flags: ParameterFlags = {}):
 /** The flags for a collection parameter that accepts unknown or sensitive elements and receives them unchanged. */
 export const passThroughElements: ParameterFlags = { allowUnknown: "inside", allowMarked: "inside" };
 
-/** Declares a collection parameter of any type whose elements are passed to the function unchanged. */
+/** Declares a parameter that accepts any collection, even if some of its elements are unknown or sensitive. */
 export const collectionParameter = (name: string): FunctionParameter =>
   parameter(name, dynamicType, passThroughElements);
 

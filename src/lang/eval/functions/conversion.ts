@@ -21,8 +21,8 @@ function conversionFunction(name: string, type: Type): EagerFunction {
     const input = value ?? nullValue(dynamicType);
     const converted = convert(input, type);
     if (!isConversionError(converted)) {
-      // Converting an unknown tuple can yield a list of known length. An explicit call such as `tolist` must still
-      // return a wholly unknown value.
+      // Converting an unknown tuple can produce a list of unknown elements whose length is known. Functions such as
+      // `tolist` must return a completely unknown value instead.
       return isUnknown(input) && !isUnknown(converted.value)
         ? withMarks(unknownValue(converted.value.type, { notNull: true }), input.marks ?? [])
         : converted.value;

@@ -51,8 +51,8 @@ function bytesToString(bytes: Uint8Array | FunctionError): string | FunctionErro
 }
 
 /**
- * Compresses a string with gzip and encodes it as Base64. To match Go's writer, the header specifies no operating
- * system, and the stream ends with a flush and an empty block.
+ * Compresses a string with gzip and encodes it as Base64. To match the output of Go's gzip package, the header's OS
+ * field is "unknown", and the stream ends with a flush and an empty block.
  */
 function gzip(value: string): string {
   const bytes = Buffer.from(value);
@@ -119,7 +119,10 @@ const jsonencode: EagerFunction = {
   },
 };
 
-/** Returns the known first character of the JSON for a partly unknown value: `[` for a list, or `{` for an object. */
+/**
+ * Returns the first character that `jsonencode` will produce for a partly unknown value: `[` for a list, or `{` for an
+ * object.
+ */
 function jsonPrefix(value: Value): { readonly prefix?: string } {
   if (isUnknown(value)) return {};
   const { kind } = value.type;

@@ -25,14 +25,17 @@ function expandHome(path: string): string {
   return path === "~" || path.startsWith("~/") ? homedir() + path.slice(1) : path;
 }
 
-/** Resolves a function's path argument. @throws an error if `-untrusted` forbids reading it */
+/**
+ * Resolves the path argument of a function such as `file` to an absolute path.
+ * @throws an error if the `-untrusted` flag forbids reading the path
+ */
 function resolveReadablePath(baseDirectory: string, path: string): string {
   const absolute = resolve(baseDirectory, expandHome(path));
   checkConfiguredPath(absolute, "read");
   return absolute;
 }
 
-/** Runs a file read. If `-untrusted` forbids access to the path, returns a function error instead of throwing. */
+/** Calls `read`. If the `-untrusted` flag forbids access to the path, returns a function error instead of throwing. */
 function catchBoundaryError<T>(path: string, read: () => T): T | FunctionError {
   try {
     return read();
@@ -62,7 +65,7 @@ function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionEr
   }
 }
 
-/** Reads a UTF-8 file. Returns an error for the function's first argument if the file cannot be read or decoded. */
+/** Reads a UTF-8 file. If the file cannot be read or decoded, returns an error that points to the path argument. */
 export function readText(baseDirectory: string, path: string): string | FunctionError {
   const bytes = readBytes(baseDirectory, path);
   if ("error" in bytes) return bytes;

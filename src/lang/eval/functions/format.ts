@@ -1,4 +1,6 @@
-/** @module Implements `format` and `formatlist`, with the subset of Go's formatting verbs that cty supports. */
+/**
+ * @module Implements `format` and `formatlist`, with the same subset of Go's formatting verbs that OpenTofu supports.
+ */
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { toJson } from "../../../values/json/json.ts";
@@ -26,8 +28,8 @@ interface FormatVerb {
 const verbPattern = /^%([ #+0-]*)([1-9]\d*)?(?:\.(\d*))?(?:\[(\d+)\])?(?:([A-Za-z%])|$)?/;
 
 /**
- * The maximum width or precision of a verb. It exceeds any realistic use but keeps the result small enough to fit in
- * memory.
+ * The largest width or precision allowed in a format verb such as `%10.3f`. It exceeds any realistic use, but keeps the
+ * result small enough to fit in memory.
  */
 const maximumWidth = 1_000_000;
 

@@ -72,7 +72,9 @@ function uuid({ now }: Clock): FunctionDefinition {
   };
 }
 
-/** The OpenTofu functions that Conn3x deliberately does not support, each with the reason that its error gives. */
+/**
+ * The OpenTofu functions that Conn3x deliberately does not support, mapped to the reason shown in the error message.
+ */
 const unsupportedReasons: Readonly<Record<string, string>> = {
   bcrypt:
     "it returns a different result on each call, so every plan would show a change; hash the password once and store the hash in a variable",

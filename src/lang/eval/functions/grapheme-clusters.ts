@@ -4,8 +4,8 @@
 import { iterateCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 
 /**
- * The number of UTF-16 code units that are segmented at a time. The segmenter needs many times as much memory as its
- * input.
+ * Strings are split into characters in chunks of this many UTF-16 code units, because `Intl.Segmenter` uses far more
+ * memory than the size of its input.
  */
 const windowSize = 1024;
 
@@ -33,8 +33,8 @@ export function firstCharacters(value: string, count: number): string {
 }
 
 /**
- * Checks whether each code unit of a string is a whole character. This holds for ASCII without carriage returns, which
- * combine with a following line feed.
+ * Checks whether a string is ASCII without carriage returns, in which case its `length` equals its character count.
+ * Carriage returns are excluded because CRLF counts as one character.
  */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern covers all of ASCII except the carriage return
 const isSimpleAscii = (value: string): boolean => /^[\0-\x0c\x0e-\x7f]*$/.test(value);
@@ -47,7 +47,7 @@ function* iterateClusters(value: string): Generator<string> {
     const cut = start + size;
     const end = isHighSurrogate(value.charCodeAt(cut - 1)) ? cut + 1 : cut;
     const found = [...iterateCharacters(value.slice(start, end))];
-    // The last character in the window may continue beyond it, so it is left for the next window.
+    // The chunk may end in the middle of a character, so leave the last character for the next chunk.
     if (end < value.length) found.pop();
     if (found.length === 0) {
       size *= 2;

@@ -28,8 +28,8 @@ export const lower = (value: string): string =>
   mapCodePoints(value, (character) => (character === "İ" ? "i" : character.toLowerCase()));
 
 /**
- * Matches the Greek letters with an iota subscript. JavaScript converts each of them to two capitals, but the simple
- * mapping yields a single letter.
+ * Matches the Greek letters with an iota subscript. JavaScript's `toUpperCase` turns each into two letters, whereas
+ * OpenTofu produces one.
  */
 const withIota = /^[\u1f80-\u1f87\u1f90-\u1f97\u1fa0-\u1fa7\u1fb3\u1fc3\u1ff3]$/;
 
@@ -39,7 +39,7 @@ function upperCaseCharacter(character: string): string {
   return String.fromCharCode(character.charCodeAt(0) + distance);
 }
 
-/** Maps every case of a digraph that is a single code point, such as "ǆ", to its title-case form. */
+/** Maps the upper, lower and title case of each single-character digraph, such as "ǆ", to its title-case form ("ǅ"). */
 const digraphs: ReadonlyMap<string, string> = new Map(
   ["\u01c4\u01c5\u01c6", "\u01c7\u01c8\u01c9", "\u01ca\u01cb\u01cc", "\u01f1\u01f2\u01f3"].flatMap(
     ([upperCase = "", titleCase = "", lowerCase = ""]) =>

@@ -121,8 +121,8 @@ const flatten: EagerFunction = {
 };
 
 /**
- * Appends the flattened elements of a value to `flat`, and adds the marks of nested sequences to `marks`. Returns false
- * if the number of elements is unknown.
+ * Appends the flattened elements of a value to `flat`, and records in `marks` whether any nested list is sensitive or
+ * ephemeral. Returns false if the number of elements is unknown.
  */
 function flattenInto(value: Value, flat: Value[], marks: Set<ValueMark>): boolean {
   if (isSetOfUnknownSize(value)) return false;

@@ -46,8 +46,8 @@ function minMaxFunction(name: "min" | "max", order: 1 | -1): EagerFunction {
 }
 
 /**
- * Declares a function that calculates in double precision, as OpenTofu's Go implementation does. A NaN result is an
- * error.
+ * Declares a function such as `pow` that uses 64-bit floating-point arithmetic, as it does in OpenTofu. A NaN result is
+ * an error.
  */
 function floatFunction(
   name: string,

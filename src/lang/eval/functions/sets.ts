@@ -11,8 +11,8 @@ import { type EagerFunction, functionError } from "../function-definition.ts";
 import { elements, isCollection, type ParameterFlags, parameter } from "./arguments.ts";
 
 /**
- * Declares a function that converts its arguments to sets of a common element type and combines them from left to
- * right.
+ * Declares a set function such as `setunion`. It converts its arguments to sets of a common element type and combines
+ * them from left to right.
  */
 function setOperation(
   name: string,

@@ -49,13 +49,14 @@ export function templateFunctions(
       const result = nested(() => renderTemplate(file, variables, functions()));
       if (!tooDeep || !isFunctionError(result)) return result;
     }
-    // Every level returns the same error, so that the message does not accumulate the location of each nested call.
+    // Return the same error at every nesting level, so that the message does not grow with the location of each nested
+    // call.
     return functionError(`templates are nested more than ${maximumTemplateDepth} levels deep`, 0);
   };
   return [
     {
-      // As in OpenTofu, `templatefile` inherits the marks of all variables, but `templatestring` inherits only those of
-      // the variables it uses.
+      // As in OpenTofu, the result of `templatefile` is sensitive if any variable is. The result of `templatestring` is
+      // sensitive only if the template uses a sensitive variable.
       name: "templatefile",
       params: [parameter("path", stringType), parameter("vars", dynamicType, { allowUnknown: "inside" })],
       returnType: dynamicType,

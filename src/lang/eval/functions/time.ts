@@ -24,7 +24,7 @@ function parseTime(value: string): ParsedTimestamp | FunctionError {
     return functionError(`not a valid RFC3339 timestamp: ${describeInvalidTimestamp(value)}`);
   const [, year, month, day, hour, minute, second, fraction = "", zone, sign, zoneHour, zoneMinute] = match;
   const date = new Date(0);
-  // `Date.UTC` cannot be used here, because it maps the years 0 to 99 to 1900 to 1999.
+  // Avoid `Date.UTC`, which interprets the years 0-99 as 1900-1999.
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   date.setUTCHours(Number(hour), Number(minute), Number(second));
   const milliseconds = date.getTime();
@@ -188,7 +188,7 @@ function formatVerb(verb: string, time: ParsedTimestamp): string | FunctionError
   );
 }
 
-/** The times that the time-dependent functions return. */
+/** The times that `plantimestamp()` and `timestamp()` return. */
 export interface Clock {
   /** The time at which the plan was created. If it is undefined, `plantimestamp()` returns an unknown value. */
   readonly planTime?: Date;

@@ -13,8 +13,8 @@ function formatDiagnostic({ summary, detail, range }: Diagnostic): string {
 }
 
 /**
- * Returns the result of `try` for an argument that is not wholly known. The type is dynamic, because the argument may
- * still fail and the fallback may have a different type.
+ * Returns the result of `try` for an argument that contains unknown values. Even the result's type is unknown, because
+ * the argument may still fail during apply and the fallback may have a different type.
  */
 const unknownTryResult = (value: Value): Value => withMarks(dynamicUnknown, marksDeep(value));
 

@@ -20,7 +20,7 @@ import {
 } from "../../../values/value.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
 
-/** Loads the YAML library on demand, so that a plan that uses no YAML does not pay for loading it. */
+/** Loads the YAML library on first use, so that it does not slow down plans that do not need it. */
 const loadYaml = (): typeof import("yaml") => require("yaml");
 
 /** The error for YAML content that cannot be converted to a value. */
@@ -204,8 +204,8 @@ function decodeScalar(scalar: Scalar, state: YamlDecodeState): Value {
 }
 
 /**
- * Decodes a scalar with an explicit tag such as `!!bool`, `!!int` or `!!timestamp`. Throws if the content is only valid
- * as a string. A quoted scalar is validated in the same way, but is returned as a string.
+ * Decodes a scalar with an explicit tag such as `!!bool`, `!!int` or `!!timestamp`. Throws if the text cannot be parsed
+ * as anything other than a string. A quoted scalar is validated in the same way, but is returned as a string.
  */
 function decodeTaggedScalar({ tag = "", type }: Scalar, source: string): Value {
   const kind = tag.replace("tag:yaml.org,2002:", "!!");

@@ -57,8 +57,8 @@ function encodeScalar({ data }: Value, indent: string): string {
 }
 
 /**
- * Checks whether a string can be encoded as a literal block. It must contain a line feed, only printable characters,
- * and no line that ends with a space.
+ * Checks whether a string can be written as a YAML literal block (`|`). It must contain a newline, and must not contain
+ * unprintable characters or trailing spaces on any line.
  */
 function canBeLiteral(value: string): boolean {
   return (
