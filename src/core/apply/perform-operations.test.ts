@@ -107,7 +107,7 @@ describe("performOperations", () => {
       { status: 3, stdout: "2 tests failed\n", stderr: "the secret is old\n" },
     ]);
     expect(await failureDetail(performOperations(session, [command()], { done: 0 }))).toContain(
-      "status 3. The output was:\nStandard output:\n  2 tests failed\nStandard error:\n  the (secret) is old",
+      "status 3.\nStandard output:\n  2 tests failed\nStandard error:\n  the (secret) is old",
     );
   });
 

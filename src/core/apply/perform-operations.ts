@@ -5,6 +5,7 @@ import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import {
   createRequestPipeline,
+  findUnknownOwnerAdvice,
   type RequestPipeline,
   type RunCommandRequest,
   type Session,
@@ -342,9 +343,12 @@ function operationFailure(
   shown: readonly string[],
   advice: string | undefined,
 ): InstanceFailure {
+  const ownerAdvice = findUnknownOwnerAdvice(shown.join("\n"));
   const hints = [
     ...(advice === undefined ? [] : [advice]),
     ...(shown.some(isNotPermitted) ? [immutableFileAdvice] : []),
+    // A user's command has no "owner" setting, so the advice applies only to built-in operations.
+    ...(ownerAdvice === undefined || operation.subject !== undefined ? [] : [ownerAdvice]),
   ];
   const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
   return new InstanceFailure(withFailureCause(error, cause));

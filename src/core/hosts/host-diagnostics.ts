@@ -112,11 +112,9 @@ export interface OperationFailure {
 export function operationError(failure: OperationFailure): Diagnostic {
   const { host, purpose, output, advice } = failure;
   const shortReason = describeFailure(failure);
-  const detail = [
-    `${host}: ${shortReason}.${output.length === 0 ? "" : " The output was:"}`,
-    ...output,
-    ...advice,
-  ];
+  // If both streams are shown, each already has a heading.
+  const needsHeading = output.length > 0 && output[0] !== "Standard output:";
+  const detail = [`${host}: ${shortReason}.${needsHeading ? " The output was:" : ""}`, ...output, ...advice];
   const error = errorDiagnostic("operation-failed", "Operation failed on the host", detail.join("\n"));
   // `shortReason` is shown in a table cell, so omit it if the text contains a line break, for example from a file name.
   return purpose.includes("\n") ? error : { ...error, shortReason };

@@ -32,7 +32,10 @@ import { requireNoSquattedParent } from "./walk/squatting-check.ts";
 export const refusedStatus = 71;
 /** The exit status for uploaded content that does not match the expected hash. */
 export const damagedStatus = 72;
-/** The exit status for a file that the `validate` command rejected. Standard error contains that command's output. */
+/**
+ * The exit status for a file that the `validate` command rejected. Standard error contains that command's output,
+ * followed by `(exit status N)`.
+ */
 export const invalidStatus = 73;
 
 /** The default permission bits of a new file, regardless of the host's umask. */
@@ -170,7 +173,7 @@ exec 3<"$held" 4>&- || exit 1
  */
 const runValidation = (command: string, file: string): Script => {
   const text = command.replace(/%([%s])/g, (_, placeholder) => (placeholder === "%" ? "%" : file));
-  return script`( eval ${text} ) </dev/null >&2 3<&- || { case $? in 126 | 127) printf '\036cause=not-started\n' >&2 ;; esac; exit ${invalidStatus}; }`;
+  return script`( eval ${text} ) </dev/null >&2 3<&- || { c3x_rejected=$?; case $c3x_rejected in 126 | 127) printf '\036cause=not-started\n' >&2 ;; *) echo "(exit status $c3x_rejected)" >&2 ;; esac; exit ${invalidStatus}; }`;
 };
 
 /**

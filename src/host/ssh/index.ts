@@ -25,3 +25,4 @@ export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";
 export { matchesPatterns } from "./config/patterns.ts";
+export { findUnknownOwnerAdvice } from "./files/put-file.ts";

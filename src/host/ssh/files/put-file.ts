@@ -110,11 +110,16 @@ export function putError(login: Login, request: FileUploadRequest, result: Comma
     );
   }
   if (result.status === invalidStatus) {
+    const status = /\(exit status \d+\)$/.exec(reported);
+    const output = reported.slice(0, status?.index).trimEnd();
+    const advice = request.isValidationBuiltIn
+      ? "Correct the settings of the step, then apply again."
+      : "Correct the content or the validation command, then apply again.";
     return new HostError(
       "invalid",
       login.host,
-      `The new content of ${request.path} on ${login.host} did not pass validation with "${request.validate}", so the file was not changed`,
-      reported === "" ? "" : `Validation output:\n${reported.split("\n").slice(-20).join("\n")}`,
+      `The new content of ${request.path} on ${login.host} did not pass validation with "${request.validate}"${status === null ? "" : ` ${status[0]}`}, so the file was not changed`,
+      output === "" ? advice : `Validation output:\n${output.split("\n").slice(-20).join("\n")}\n${advice}`,
     );
   }
   const reason =
@@ -126,11 +131,19 @@ export function putError(login: Login, request: FileUploadRequest, result: Comma
     "write",
     login.host,
     `Failed to write ${request.path} on ${login.host}: ${busy ? `it is a mount point and cannot be replaced (${reason})` : reason}`,
-    busy && !request.inPlace ? "Set unsafe_write = true to overwrite the file in place." : "",
+    busy && !request.inPlace
+      ? "Set unsafe_write = true to overwrite the file in place."
+      : (findUnknownOwnerAdvice(reported) ?? ""),
     wasKilled(result),
     { failureCause: result.cause },
   );
 }
+
+/** Returns advice if the output shows that chown or chgrp (GNU or BusyBox) did not find a user or group. */
+export const findUnknownOwnerAdvice = (output: string): string | undefined =>
+  /\bch(own|grp): (invalid|unknown) (user|group)/.test(output)
+    ? 'The user or group does not exist on the host. Correct "owner" or "group", or create the account in an earlier user or group step.'
+    : undefined;
 
 /** Checks whether a signal killed the script. The file may already have been renamed into place. */
 const wasKilled = ({ status }: CommandResult): boolean => status > 128;
