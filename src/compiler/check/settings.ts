@@ -9,8 +9,9 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
+import { type ArgumentAdvice, findArgumentAdvice } from "../declare/ansible-keywords.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
-import { isNeverNull, isNullLiteral } from "../hosts/literal-expressions.ts";
+import { isNeverNull, isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { checkNumberStrings } from "./number-strings.ts";
 
@@ -48,7 +49,12 @@ export function checkSettings(
       items.push(checked);
     }
     // A misspelt name should cause only one error, so the intended setting is not also reported as missing.
-    else intendedNames.add(findClosestName(name, listConfigurableNames(schema)) ?? name);
+    else
+      intendedNames.add(
+        findAnsibleAdvice(item, schema, context)?.setting ??
+          findClosestName(name, listConfigurableNames(schema)) ??
+          name,
+      );
   }
   const build = buildAt(context.block.header);
   for (const name of intendedNames) {
@@ -78,6 +84,20 @@ export function checkSettings(
     : { ...body, items: validItems };
 }
 
+const findAnsibleAdvice = (
+  item: Attribute | Block,
+  schema: BlockSchema,
+  context: SettingsContext,
+): ArgumentAdvice | undefined =>
+  item.kind === "attribute"
+    ? findArgumentAdvice(
+        context.blockName,
+        item.name,
+        literalString(item.expression),
+        listAllowedNames(schema, context),
+      )
+    : undefined;
+
 const ensureQuoted = (blockName: string): string => (blockName.includes('"') ? blockName : `"${blockName}"`);
 
 /** Validates one argument against the schema. Returns undefined if the argument is not allowed in this block. */
@@ -101,7 +121,7 @@ function checkAttribute(
       ? fail(
           "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
-          `${ensureQuoted(context.blockName)} has no setting with this name. ${suggestOrListChoices(name, listAllowedNames(schema, context))}`,
+          `${ensureQuoted(context.blockName)} has no setting with this name. ${findAnsibleAdvice(item, schema, context)?.advice ?? suggestOrListChoices(name, listAllowedNames(schema, context))}`,
         )
       : fail(
           "block-written-as-argument",

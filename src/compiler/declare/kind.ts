@@ -7,6 +7,7 @@ import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { factsType } from "../generated-names.ts";
+import { kindByAnsibleModule } from "./ansible-keywords.ts";
 import type { KindDeclaration, KindRegistry } from "./declaration.ts";
 import { convertTemplateToFile } from "./template.ts";
 
@@ -69,11 +70,16 @@ function reportUnknownKind(
   known: readonly string[],
   report: DiagnosticCallback,
 ): void {
+  const equivalent = kindByAnsibleModule.get(block.type);
+  const advice =
+    equivalent !== undefined && known.includes(equivalent)
+      ? `The equivalent of Ansible's ${block.type} module is "${equivalent}".`
+      : suggestOrListChoices(block.type, known);
   report(
     errorDiagnostic(
       "unknown-kind",
       `Unknown ${role} kind ${quoted(block.type)}`,
-      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : suggestOrListChoices(block.type, known)}`,
+      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : advice}`,
       { range: block.typeRange },
     ),
   );

@@ -46,6 +46,14 @@ describe("loading a directory", () => {
     expect([...configuration.locals.keys()]).toEqual(["conn3x_web_hosts", "y"]);
   });
 
+  it.each(["site", "modules/site"])("suggests the ./ prefix for the module source %s", async (source) => {
+    const { diagnostics, unsupportedBlocks } = await load({
+      "a.tf": `module "m" {\nsource = "${source}"\n}\n`,
+    });
+    expect(diagnostics.map(({ detail }) => detail)).toEqual([expect.stringContaining(`"./${source}"?`)]);
+    expect(unsupportedBlocks).toEqual([]);
+  });
+
   it("loads files in JSON syntax", async () => {
     const configuration = await load({
       "main.circuit.hcl.json": JSON.stringify({

@@ -18,6 +18,7 @@ import {
   checkReadyMade,
   findSourceExpression,
   isLocalSource,
+  isUnprefixedPath,
   readModuleSource,
   readyMadeDirectory,
   readyMadeName,
@@ -68,6 +69,8 @@ async function loadDirectory(
   const modules = new Map<string, Configuration>();
   for (const block of parsed.sources.flatMap(({ body }) => findModuleBlocks(body))) {
     const source = readModuleSource(block);
+    if (source !== undefined && isUnprefixedPath(source))
+      diagnostics.push(unprefixedPathError(source, block));
     if (source === undefined || !isLocalSource(source) || modules.has(source)) continue;
     const [name, target] = [readyMadeName(source), join(directory, toCompiledSource(source))];
     const loaded = await (name === undefined
@@ -83,6 +86,14 @@ async function loadDirectory(
 
 const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
   [...variables.values()].filter((one) => one.sensitive || one.ephemeral).map(({ name }) => name);
+
+const unprefixedPathError = (source: string, block: Block): Diagnostic =>
+  errorDiagnostic(
+    "module-not-found",
+    "Module not found",
+    `The path of a local module must start with ./ or ../. Did you mean "./${source}"?`,
+    { range: findSourceExpression(block) ?? block.header },
+  );
 
 type LoadedModule = { readonly configuration: Configuration } | { readonly problem: Diagnostic };
 

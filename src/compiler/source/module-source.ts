@@ -81,3 +81,9 @@ export async function checkReadyMade(name: string, range?: SourceRange): Promise
     range && { range },
   );
 }
+
+/**
+ * Checks whether a source is a relative path without the `./` prefix, such as `modules/site`. No engine accepts it,
+ * because a registry address has at least three parts and other remote addresses contain a host name or a scheme.
+ */
+export const isUnprefixedPath = (source: string): boolean => /^[\w-]+(\/[\w.-]+)?\/?$/.test(source);

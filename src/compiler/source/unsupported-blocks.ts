@@ -4,7 +4,7 @@
  */
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
-import { findSourceExpression, isLocalSource, readModuleSource } from "./module-source.ts";
+import { findSourceExpression, isLocalSource, isUnprefixedPath, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";
 
 /** The block types that are allowed at the top level of a file. */
@@ -95,8 +95,10 @@ function explainUnsupportedModule(block: Block): string | undefined {
   if (source === undefined && written !== undefined && describeLiteral(written) === undefined) {
     return 'The module source is not a literal string such as "./modules/web", and the embedded engine loads modules before it evaluates expressions. OpenTofu allows variables and local values in a source, but Terraform does not.';
   }
-  if (source !== undefined && source !== "" && !isLocalSource(source)) {
-    return `The module source "${source}" is not a local path that starts with ./ or ../, and the embedded engine does not download modules.`;
+  // The loader reports a path without the ./ prefix, because an external engine would reject it as well.
+  if (source !== undefined && source !== "" && !isLocalSource(source) && !isUnprefixedPath(source)) {
+    const hint = /^[\w-]+(\/[\w.-]+)+$/.test(source) ? ` (for a local directory, write "./${source}")` : "";
+    return `The module source "${source}" is not a local path that starts with ./ or ../, and the embedded engine does not download modules${hint}.`;
   }
   if (hasItem(block, "block", "lifecycle")) return notSupportedReason('"lifecycle" blocks in module calls');
   const providers = block.body.items.find((item) => item.kind === "attribute" && item.name === "providers");
