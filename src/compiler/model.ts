@@ -186,6 +186,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly member: string;
   readonly role: "step" | "handler";
   readonly kind: string;
+  /** Set for a handler that has the same name as a step of its circuit. */
+  readonly sharesStepName?: true;
   /**
    * Whether the step sets `for_each`. If it does, instance keys have the form `HOST/KEY` and `each.value` is
    * `{ host, key, value }`. Otherwise the instance key is the host name.

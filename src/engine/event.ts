@@ -17,6 +17,8 @@ export interface EventSubject {
   readonly member: string | undefined;
   /** The value of `each.key` for this instance, if the user set `for_each` on the step. */
   readonly ownKey?: string | undefined;
+  /** Set for a handler that has the same name as a step of its circuit. */
+  readonly sharesStepName?: true;
 }
 
 /**

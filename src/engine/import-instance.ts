@@ -19,6 +19,7 @@ import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
 import { editState } from "./state/edit.ts";
 import type { StateInstance } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
+import { stepAddressExample } from "./step-address.ts";
 
 export interface ImportOptions {
   readonly configuration: Configuration;
@@ -76,7 +77,7 @@ export function parseImportTarget(
   const quotes = /\[[^"\d]/.test(address)
     ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
     : "";
-  const detail = `${address} is not of the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes}`;
+  const detail = `${address} is not of the form TYPE.NAME, TYPE.NAME["KEY"] or module.NAME.TYPE.NAME.${quotes || ` ${stepAddressExample} Run "conn3x plan -format=resources" to see the addresses of the steps that are not in the state yet.`}`;
   problems.report(errorDiagnostic("invalid-resource-address", "Invalid resource address", detail));
   return undefined;
 }

@@ -18,6 +18,10 @@ import {
 } from "../values/address.ts";
 import type { StepIdentity } from "../values/step-name.ts";
 
+/** A sentence for errors that shows how the name of a step in a plan corresponds to its address. */
+export const stepAddressExample =
+  'For example, the file step "web / config" on the host web1 has the address conn3x_file.web__config["web1"].';
+
 /** The name of a step or handler (`member`), and the name of the `circuit` block that contains it. */
 export interface StepOrHandlerName {
   readonly circuit: string;

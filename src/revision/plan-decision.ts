@@ -67,6 +67,8 @@ export interface Reason {
   readonly imported?: true;
   /** Set on a `removed` reason if the step remains, but the instance's key is no longer in its `for_each`. */
   readonly keyRemoved?: true;
+  /** Set if the instance is deleted because a key was removed from the `for_each` of an enclosing module call. */
+  readonly moduleKeyRemoved?: true;
 }
 
 /** The reason why an object is left on its host when its instance is removed. */

@@ -6,6 +6,7 @@ test.each<[string, Omit<StepIdentity, "address">]>([
   ["db / postgresql / package on db1", { circuit: "db", member: "postgresql/package", host: "db1" }],
   ['web / tool["a/b"] on web1', { circuit: "web", member: "tool", ownKey: "a/b", host: "web1" }],
   ['web / site["a/b"] / root on web1', { circuit: "web", member: 'site["a/b"]/root', host: "web1" }],
+  ["web / line (handler) on web1", { circuit: "web", member: "line", host: "web1", sharesStepName: true }],
   ["web / config", { circuit: "web", member: "config" }],
   ["conn3x_file.motd", {}],
 ])("names an instance %s", (name, identity) => {

@@ -13,6 +13,8 @@ export interface StepIdentity {
   /** The instance's key in the step's `for_each`, if the step has one. */
   readonly ownKey?: string | undefined;
   readonly host?: string | undefined;
+  /** Set for a handler that has the same name as a step of its circuit. Its name gets the suffix `(handler)`. */
+  readonly sharesStepName?: true;
 }
 
 /** Formats `nginx/site` as `nginx / site`. A slash inside the key of a module call is not changed. */
@@ -20,9 +22,16 @@ export const formatMemberPath = (member: string): string =>
   member.replace(/"(?:[^"\\]|\\.)*"|\//g, (part) => (part === "/" ? " / " : part));
 
 /** Returns a name such as `web / nginx / site["blog"] on web1`, or undefined for a resource outside of circuits. */
-export function stepName({ circuit, member, ownKey, host }: StepIdentity): string | undefined {
+export function stepName({
+  circuit,
+  member,
+  ownKey,
+  host,
+  sharesStepName,
+}: StepIdentity): string | undefined {
   if (circuit === undefined || member === undefined) return undefined;
-  return `${circuit} / ${withKey(formatMemberPath(member), ownKey)}${host === undefined ? "" : ` on ${host}`}`;
+  const suffix = sharesStepName ? " (handler)" : "";
+  return `${circuit} / ${withKey(formatMemberPath(member), ownKey)}${suffix}${host === undefined ? "" : ` on ${host}`}`;
 }
 
 /** Returns the name of an instance for human-readable output: its {@link stepName} if it has one, and otherwise its address. */

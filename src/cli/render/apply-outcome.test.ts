@@ -215,3 +215,20 @@ describe.each([
     expect(counts(unread("site"))).not.toContain("not read");
   });
 });
+
+describe("the report of failed steps and handlers", () => {
+  const decision = { action: "create" } as const;
+  const step = change({ member: "f", decision });
+  const handler = change({ member: "f", kind: "service_action", decision });
+  const other = { ...step, address: 'conn3x_file.db__f["web1"]', circuit: "db" };
+
+  it.each([
+    ["web1  f  ", [step]],
+    ["web1  db / f  ", [step, other]],
+    ["web1  f (handler)  ", [step, handler]],
+    ["Handlers that failed remain pending and will run again", [handler]],
+  ])("contains %j", (text, changes) => {
+    const failed = changes.map(({ address, host, member }) => ({ address, host, member, reason: "no" }));
+    expect(renderOutcome(plan(changes), { ...emptyOutcome, failed }, { colors, width: 100 })).toContain(text);
+  });
+});

@@ -142,8 +142,8 @@ export function renderPendingHandlerAdvice(
 }
 
 /**
- * Returns a notice that some notified handlers did not run and will run during the next apply (rule C9). Returns an
- * empty string if there are no such handlers.
+ * Returns a notice that some notified handlers failed or did not run, and will run during the next apply (rule C9).
+ * Returns an empty string if there are no such handlers.
  */
 function renderPendingHandlerNotice(
   { changes }: Plan,
@@ -151,14 +151,20 @@ function renderPendingHandlerNotice(
   notStarted: HostResults["notStarted"],
 ): string {
   const missing = new Set([...failed.map(({ address }) => address), ...notDone]);
-  const pending = changes.some(
+  const pending = changes.filter(
     ({ address, role, host, decision: { action } }) =>
       role === "handler" &&
       missing.has(address) &&
       !notStarted.has(host) &&
       (action === "create" || action === "replace"),
   );
-  return pending ? "\nHandlers that did not run remain pending and will run during the next apply.\n" : "";
+  if (pending.length === 0) return "";
+  const skipped = new Set(notDone);
+  const skippedCount = pending.filter(({ address }) => skipped.has(address)).length;
+  if (skippedCount === 0)
+    return "\nHandlers that failed remain pending and will run again during the next apply.\n";
+  const outcome = skippedCount === pending.length ? "did not run" : "failed or did not run";
+  return `\nHandlers that ${outcome} remain pending and will run during the next apply.\n`;
 }
 
 interface FailureRow {
@@ -183,6 +189,7 @@ function failureTable(
   const missing = new Set(notDone);
   const missed = plan.changes.filter(({ address }) => missing.has(address));
   const reported = new Set<string | undefined>();
+  const name = createStepNamer(plan.changes);
   const rows = inOrder.map((instance): FailureRow => {
     // If a host has several failures, list its unapplied steps only next to the first failure.
     const first = !reported.has(instance.host);
@@ -191,10 +198,12 @@ function failureTable(
       instance,
       changes.get(instance.address),
       first ? missed.filter(({ host }) => host === instance.host) : [],
+      name,
     );
   });
   const elsewhere = describeUnappliedElsewhere(
     missed.filter(({ host }) => !reported.has(host) && !notStarted.has(host)),
+    name,
   );
   return (
     layOutTable([heading, ...rows], width) +
@@ -216,10 +225,10 @@ function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string
  * Lists the steps that were not applied on hosts where nothing failed, for example because a failure on another host
  * stopped the run. Hosts with the same list of steps share one line.
  */
-function describeUnappliedElsewhere(missed: readonly PlannedChange[]): readonly string[] {
+function describeUnappliedElsewhere(missed: readonly PlannedChange[], name: StepNamer): readonly string[] {
   const changesByHost = groupBy(missed, ({ host }) => host);
   const lacking = [...changesByHost].flatMap(([host, changes]) =>
-    host === undefined ? [] : [{ host: sanitizeText(host), members: formatMemberList(changes) }],
+    host === undefined ? [] : [{ host: sanitizeText(host), members: formatMemberList(changes, name) }],
   );
   const hostless = (changesByHost.get(undefined) ?? []).map(({ address }) => sanitizeText(address));
   return [
@@ -231,12 +240,34 @@ function describeUnappliedElsewhere(missed: readonly PlannedChange[]): readonly 
   ];
 }
 
-const formatMemberList = (changes: readonly PlannedChange[]): string =>
+type StepNamer = (step: string, change: PlannedChange | undefined) => string;
+
+/**
+ * Returns a function that names steps unambiguously. The name includes the circuit if the plan has several circuits, and
+ * a handler that shares its name with a step gets a suffix, as in the plan.
+ */
+function createStepNamer(changes: readonly PlannedChange[]): StepNamer {
+  // Instances of one circuit in different modules are already distinguished by the module path.
+  const circuits = new Set(changes.flatMap(({ circuit }) => circuit?.split(".").at(-1) ?? []));
+  const key = ({ circuit, member }: PlannedChange): string => `${circuit} ${member}`;
+  const steps = new Set(changes.filter(({ role }) => role === "step").map(key));
+  return (step, change) => {
+    const circuit = change?.circuit;
+    const name =
+      circuits.size > 1 && circuit !== undefined
+        ? `${circuit} / ${formatMemberPath(step)}`
+        : withModule(step, circuit);
+    return change?.role === "handler" && steps.has(key(change)) ? `${name} (handler)` : name;
+  };
+}
+
+const formatMemberList = (
+  changes: readonly PlannedChange[],
+  name: StepNamer = (step, change) => withModule(step, change?.circuit),
+): string =>
   formatNameList([
     ...new Set(
-      changes.map(({ address, circuit, member }) =>
-        member === undefined ? address : withModule(member, circuit),
-      ),
+      changes.map((change) => (change.member === undefined ? change.address : name(change.member, change))),
     ),
   ]);
 
@@ -244,13 +275,12 @@ const createFailureRow = (
   { address, host, member, reason }: FailedInstance,
   change: PlannedChange | undefined,
   missed: readonly PlannedChange[],
+  name: StepNamer,
 ): FailureRow => ({
   host: sanitizeText(host ?? "-"),
-  step: sanitizeText(
-    member === undefined ? address : withModule(withKey(member, change?.ownKey), change?.circuit),
-  ),
+  step: sanitizeText(member === undefined ? address : name(withKey(member, change?.ownKey), change)),
   reason: sanitizeText(reason).replaceAll("\n", " "),
-  notDone: missed.length === 0 ? "-" : formatMemberList(missed),
+  notDone: missed.length === 0 ? "-" : formatMemberList(missed, name),
 });
 
 /**

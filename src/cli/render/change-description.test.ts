@@ -44,6 +44,14 @@ describe("X8: describeChange", () => {
       step("update", { kind: "config", paths: [at("mode"), at("owner")] }),
       "will be updated because its mode and owner changed in the configuration",
     ],
+    [
+      step("update", { kind: "config", paths: [at("run")] }),
+      'will be updated because its "run" setting changed in the configuration',
+    ],
+    [
+      step("delete", { kind: "removed", moduleKeyRemoved: true }),
+      "will be deleted because its key is no longer in for_each",
+    ],
     [step("update", { kind: "config" }), "will be updated because its configuration changed"],
     [
       step("update", { kind: "dependency_updated", dependencies: ["a", "b"] }),

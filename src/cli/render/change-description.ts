@@ -156,7 +156,7 @@ function withReasons(outcome: string, reasons: readonly Reason[], names: ChangeR
  * @param describeTriggers formats the explanation when other resources trigger the change. It receives their addresses.
  */
 export function describeReason(
-  { kind, paths = [], dependencies = [], rebuilt, imported, keyRemoved }: Reason,
+  { kind, paths = [], dependencies = [], rebuilt, imported, keyRemoved, moduleKeyRemoved }: Reason,
   describeTriggers: (dependencies: readonly string[]) => string,
 ): string | undefined {
   switch (kind) {
@@ -188,7 +188,9 @@ export function describeReason(
     case "deposed":
       return "it is left over from an earlier replacement";
     case "removed":
-      return keyRemoved ? "its key is no longer in for_each" : "it is no longer in the configuration";
+      return keyRemoved || moduleKeyRemoved
+        ? "its key is no longer in for_each"
+        : "it is no longer in the configuration";
     case "host_removed":
       return "its host is no longer in the circuit";
     case "unknown_input":
@@ -211,7 +213,33 @@ function formatSettingsWithVerb(paths: readonly Path[], one: string, several: st
   return `${pathList(paths)} ${paths.length === 1 ? one : several}`;
 }
 
-const pathList = (paths: readonly Path[]): string => `its ${formatNameList(paths.map(formatPath))}`;
+/** The settings whose names are not nouns. Without quotes, a phrase such as "its run changed" is hard to read. */
+const settingsToQuote: ReadonlySet<string> = new Set([
+  "run",
+  "creates",
+  "unless",
+  "only_if",
+  "changed_when",
+  "validate",
+  "follow",
+  "create",
+  "append",
+  "update",
+  "recurse",
+  "purge",
+  "keep",
+  "include",
+  "exclude",
+  "strip",
+  "hold",
+  "before",
+  "after",
+]);
+
+function pathList(paths: readonly Path[]): string {
+  const names = paths.map(formatPath).map((name) => (settingsToQuote.has(name) ? `"${name}" setting` : name));
+  return `its ${formatNameList(names)}`;
+}
 
 /**
  * Formats names as an English list, such as `a and b` or `a, b and c`. Long lists are abbreviated, as in

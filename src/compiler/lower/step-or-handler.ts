@@ -243,6 +243,8 @@ function buildResourceIdentity(
       kind: kind.name,
       ...getAnnotations(member),
       ...origin,
+      ...(origin.role === "handler" &&
+        circuit.steps.some((step) => step.name === member.name) && { sharesStepName: true as const }),
     },
     range: member.block.header,
   };

@@ -15,6 +15,7 @@ import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
 import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
+import { stepAddressExample } from "../step-address.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
 import { destroyCheckResults, listCheckables } from "./checks/configured-checks.ts";
 import { evaluateOutputConditions } from "./checks/output-conditions.ts";
@@ -249,7 +250,7 @@ export function checkReplaceAddresses(
       return errorDiagnostic(
         "replace-address-not-found",
         "Address for -replace not found",
-        `${address} is not in the state. ${hint}`,
+        `${address} is not in the state. ${address.includes(".") ? "" : `${stepAddressExample} `}${hint}`,
       );
     });
 }

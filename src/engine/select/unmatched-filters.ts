@@ -2,6 +2,7 @@
  * @module Reports an error if a value of `-target`, `-tags` or a similar option does not match anything. Otherwise a
  * typo would silently apply too little or too much.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isHostSelected, numberRangeHint } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
@@ -12,6 +13,7 @@ import {
   unknownNameError,
 } from "../evaluate/hosts/unknown-host.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
+import { stepAddressExample } from "../step-address.ts";
 import type { SelectableResource } from "./selectable-resources.ts";
 import {
   byAddress,
@@ -48,7 +50,18 @@ export function checkSelectionNames(
   const hosts = [...new Set([...inventory.hosts, ...seen.flatMap(({ subject }) => subject.host ?? [])])];
   const excludedHosts = exclude.filter(matchesNothing(byAddress)).filter(matchesNothing(byStep));
   return [
-    ...target.filter(matchesNothing(byAddress)).map((name) => unknownNameError("address", name, addresses())),
+    ...target
+      .filter(matchesNothing(byAddress))
+      .map((name) =>
+        unknownNameError(
+          "address",
+          name,
+          addresses(),
+          name.includes(".")
+            ? ""
+            : ` ${stepAddressExample} Run "conn3x state list" to see the addresses, or select a step by name with -step.`,
+        ),
+      ),
     ...circuit
       .filter(matchesNothing(byCircuit))
       .map((name) => unknownNameError("circuit", name, all("circuits"))),

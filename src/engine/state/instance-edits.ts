@@ -12,6 +12,7 @@ import {
   parseModule,
   type ResourceName,
 } from "../../values/address.ts";
+import { stepAddressExample } from "../step-address.ts";
 import { selectInstances } from "./select-instances.ts";
 import type { StateStore } from "./store.ts";
 import type { StoredInstance } from "./stored-instances.ts";
@@ -113,7 +114,7 @@ function moveResource(
     return rejectMove(
       "invalid-resource-address",
       "Invalid resource address",
-      `${destination} is not of the form TYPE.NAME or TYPE.NAME["KEY"].`,
+      `${destination} is not of the form TYPE.NAME or TYPE.NAME["KEY"]. ${stepAddressExample} Run "conn3x state list" to see the available addresses.`,
     );
   if (target.type !== type) {
     return rejectMove(

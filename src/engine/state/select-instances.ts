@@ -3,6 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import { formatModulePath, parseAddress } from "../../values/address.ts";
+import { stepAddressExample } from "../step-address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
 /**
@@ -50,6 +51,6 @@ function addressNotFoundError(address: string, known: Iterable<string>): Diagnos
   return errorDiagnostic(
     "address-not-in-state",
     "Address not found in state",
-    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} Run "conn3x state list" to see the available addresses.`,
+    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes}${address.includes(".") ? "" : ` ${stepAddressExample}`} Run "conn3x state list" to see the available addresses.`,
   );
 }

@@ -66,8 +66,8 @@ export async function checkRemovalReasons(...options: readonly string[]): Promis
     'fewer["y"]': "its key is no longer in for_each",
     conditional: 'its "when" condition is false',
     deleted: "it is no longer in the configuration",
-    'site["y"] / page': "it is no longer in the configuration",
-    'shop["x"] / page': "it is no longer in the configuration",
+    'site["y"] / page': "its key is no longer in for_each",
+    'shop["x"] / page': "its key is no longer in for_each",
     plain: "its host is no longer in the circuit",
     'each["x"]': "its host is no longer in the circuit",
   });

@@ -110,7 +110,7 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
     ];
   const [expected, found] = [before, after].map(formatInlineValue);
   if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
-  const [first, ...rest] = settingLines(name, before, after, false);
+  const [first, ...rest] = settingLines(name, before, after, false, type);
   // Add a legend, because `+` lines here show the value found on the host, whereas in a plan they show the desired
   // value.
   return first === undefined

@@ -138,7 +138,9 @@ const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
 function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
   const phrase = kinds.get(type)?.shown?.removal?.(toRedactedObject(before));
   if (phrase === undefined) return withReason(`${be} removed`, why);
-  return why === "" ? phrase : `${why}, so it ${phrase}`;
+  // The phrase is in the present tense, but a plan describes its other rows with "will be".
+  const action = be.endsWith(" be") ? phrase.replace(/^is /, `${be} `) : phrase;
+  return why === "" ? action : `${why}, so it ${action}`;
 }
 
 const withReason = (action: string, why: string): string =>

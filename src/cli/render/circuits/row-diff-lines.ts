@@ -165,7 +165,13 @@ function renderChangedSettings(
       const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
       return names.length > 0
         ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]
-        : settingLines(displayName(kind?.schema, name), layOut(old.get(name)), layOut(next), onlyOne);
+        : settingLines(
+            displayName(kind?.schema, name),
+            layOut(old.get(name)),
+            layOut(next),
+            onlyOne,
+            change.type,
+          );
     }),
     ...(copied ??
       (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),

@@ -12,3 +12,13 @@ test.each([
 ])("labels the invisible characters that distinguish %j from %j", (before, after, lines) => {
   expect(settingLines("content", stringValue(before), stringValue(after), true).map(lineText)).toEqual(lines);
 });
+
+test.each([
+  ["conn3x_file", "content", "a\nc", ["\\ No newline at end of file"]],
+  ["conn3x_block", "content", "a\nc", []],
+  ["conn3x_authorized_key", "key", "a\nc", []],
+  ["conn3x_command", "script", "a\nb", ["\\ No newline at end of value"]],
+])("reports a missing final newline in %s.%s = %j as %j", (type, name, after, markers) => {
+  const lines = settingLines(name, stringValue("a\nb\n"), stringValue(after), true, type);
+  expect(lines.map(({ text }) => text).filter((text) => text.startsWith("\\"))).toEqual(markers);
+});

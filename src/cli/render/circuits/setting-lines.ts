@@ -21,19 +21,23 @@ const maxPreviewLines = 6;
  * Returns the lines that show a change to one setting.
  *
  * @param isOnlyChange whether no other setting changes, in which case a diff of `content` needs no heading
+ * @param type the resource type, which determines whether `content` is the content of a whole file
  */
 export function settingLines(
   name: string,
   old: Value | undefined,
   now: Value | undefined,
   isOnlyChange: boolean,
+  type?: string,
 ): PlanOutputLine[] {
   const [before, after] = [nullToUndefined(old), nullToUndefined(now)];
   if (hasHiddenValue(before) || hasHiddenValue(after))
     return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
   const [oldText, newText] = [asString(before), asString(after)];
   if (isMultiLineText(oldText) || isMultiLineText(newText) || isContentPlaceholder(before)) {
-    const diff = renderTextChange(oldText, newText, after);
+    const lines = renderTextChange(oldText, newText, after);
+    const isWholeFile = name === "content" && type !== "conn3x_block";
+    const diff = isWholeFile ? lines : withoutEndOfFileMarker(lines, oldText, newText);
     const label = isOnlyChange && name === "content" ? [] : [line(0, "~", name)];
     return [...label, ...diff.map((each) => ({ ...each, depth: each.depth + label.length }))];
   }
@@ -61,6 +65,22 @@ export function settingLines(
     { path: [{ attribute: name }], depth: 0, label: `${name} `, end: "" },
     compactDiffStyle,
   ).filter((each) => !isHiddenLine(each));
+}
+
+/**
+ * Removes the "No newline at end of file" marker from the diff of a value that is not a whole file. If the final newline
+ * is the only difference, the marker is reworded instead, because the diff would otherwise show two identical lines.
+ */
+function withoutEndOfFileMarker(
+  lines: readonly Line[],
+  before: string | undefined,
+  after: string | undefined,
+): Line[] {
+  const isOnlyDifference = `${before}\n` === after || before === `${after}\n`;
+  return lines.flatMap((each) => {
+    if (each.mark !== " " || each.text !== "\\ No newline at end of file") return [each];
+    return isOnlyDifference ? [{ ...each, text: "\\ No newline at end of value" }] : [];
+  });
 }
 
 /** The maximum length, in characters, of a line that shows both the old and the new value of a list or map in full. */

@@ -43,6 +43,7 @@ export function getInstanceSubject(
     role: origin?.role,
     host,
     ...(own === undefined ? {} : { ownKey: own }),
+    ...(resource?.origin?.sharesStepName && { sharesStepName: true }),
   };
 }
 

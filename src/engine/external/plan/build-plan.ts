@@ -35,7 +35,7 @@ import {
   unknownSchema,
 } from "../../json/plan-values.ts";
 import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
-import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
+import { instanceRemovalReason, resourceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { explainChange, noChangeDecision, type PlannedAction } from "./change-reasons.ts";
@@ -178,12 +178,14 @@ function buildPlannedChange(
             log: context.log,
             destroys: context.mode === "destroy",
             gone: explainMissingObject(context.gone.get(parts.address), after, parts.type, context),
-            removalReason: () =>
-              instanceRemovalReason(
-                context.configured,
-                subject,
-                context.remainingHosts.has(`${getResourceAddress(parts)} ${subject.host}`),
-              ),
+            removalReason: (isStillConfigured) =>
+              !isStillConfigured
+                ? resourceRemovalReason(context.configured, parts.address)
+                : instanceRemovalReason(
+                    context.configured,
+                    subject,
+                    context.remainingHosts.has(`${getResourceAddress(parts)} ${subject.host}`),
+                  ),
           },
         ),
         [before, after],

@@ -103,7 +103,7 @@ describe("without a provider decision, derives the reason from the engine's plan
     [
       "a step that is removed from its last host",
       { action: "delete", after: none, reason: "delete_because_no_resource_config" },
-      { removalReason: () => ({ kind: "host_removed" }) },
+      { removalReason: (isStillConfigured) => ({ kind: isStillConfigured ? "host_removed" : "removed" }) },
       ["removed"],
     ],
     ["a replacement", { action: "replace", reason: "replace_because_cannot_update" }, {}, ["cannot_update"]],

@@ -36,10 +36,11 @@ export interface ChangeExplanationContext {
   /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
   readonly gone: Reason | undefined;
   /**
-   * Returns the reason for deleting an instance whose resource block still exists, for example that the host was
-   * removed from `hosts`.
+   * Returns the reason for deleting an instance, for example because its host was removed.
+   *
+   * @param isStillConfigured whether the resource still exists in the configuration
    */
-  readonly removalReason: () => Reason;
+  readonly removalReason: (isStillConfigured: boolean) => Reason;
 }
 
 /**
@@ -102,7 +103,7 @@ function determineReasons(
     case "delete":
       if (reason === "deposed") return [{ kind: "deposed" }];
       if (destroys) return [{ kind: "destroy" }];
-      return [reason === "delete_because_each_key" ? removalReason() : { kind: "removed" }];
+      return [removalReason(reason === "delete_because_each_key")];
     case "replace":
       return reasons.length > 0 ? reasons : [{ kind: "cannot_update", paths: requiresReplace }];
     default:

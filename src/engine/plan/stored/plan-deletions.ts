@@ -14,7 +14,7 @@ import { collectRemovedBlocks, type DeclaredRemoval, matchesRemovedBlock } from 
 import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-delete.ts";
 import type { RefreshedInstance } from "./refresh.ts";
-import { instanceRemovalReason } from "./removal-reason.ts";
+import { instanceRemovalReason, resourceRemovalReason } from "./removal-reason.ts";
 
 /**
  * Plans the deletion of objects that are no longer needed, including deposed objects. Objects that options such as
@@ -73,7 +73,7 @@ function deleteReason(
  * `for_each` key was removed from the configuration.
  */
 function removalReason({ loaded, planned }: PlanningState, { resource, subject }: RefreshedInstance): Reason {
-  if (!loaded.resources.has(resource)) return { kind: "removed" };
+  if (!loaded.resources.has(resource)) return resourceRemovalReason(loaded, resource);
   const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
   return instanceRemovalReason(loaded, subject, hostStays);
 }

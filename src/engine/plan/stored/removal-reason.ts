@@ -1,8 +1,8 @@
 /**
- * @module Determines why an instance is being deleted even though its resource is still in the configuration. The
- * result is used for plans from both the embedded engine and OpenTofu.
+ * @module Determines why an instance is being deleted, for plans from both the embedded engine and OpenTofu.
  */
 import type { Reason } from "../../../revision/plan-decision.ts";
+import { parseAddress } from "../../../values/address.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
@@ -25,4 +25,20 @@ export function instanceRemovalReason(
   const isInCircuit = hasOthersOnHost || getInventory(loaded).circuits.get(circuit)?.has(host);
   if (isInCircuit) return hasKey ? { kind: "removed", keyRemoved: true } : { kind: "removed" };
   return { kind: isInCircuit === undefined && hasKey ? "removed" : "host_removed" };
+}
+
+/**
+ * Determines why an instance is deleted whose resource is not in the configuration. Either the resource was removed, or
+ * the key of an enclosing module instance was removed from the `for_each` of its call.
+ */
+export function resourceRemovalReason({ modules }: LoadedConfiguration, address: string): Reason {
+  let module = modules[0];
+  for (const { name, key } of parseAddress(address)?.modules ?? []) {
+    const called = module?.called(name);
+    if (called === undefined || called.expansion === "unknown") break;
+    module = called.instances.get(key);
+    if (module === undefined && typeof key === "string" && called.expansion.kind === "each")
+      return { kind: "removed", moduleKeyRemoved: true };
+  }
+  return { kind: "removed" };
 }
