@@ -53,7 +53,7 @@ const cases: readonly Case[] = [
   ["Missing instance key for module.m", "module.m[KEY].url", inCircuit(call("for_each = {}") + validStep("s", "when = «module.m.url»"))],
   ['Module "m" is in circuit "web"', "module.web__m", `${calling()}output "o" {\n value = «module.m».url\n}\n`],
   ['Undeclared module "n"', "m", calling("depends_on = [«module.n»]")],
-  ['Invalid dependency on "module.m"', "later steps", calling("depends_on = [«module.m»]")],
+  ['Invalid dependency on "module.m"', "come after it in that circuit", calling("depends_on = [«module.m»]")],
   ["Dependency cycle between circuits", "itself", calling("depends_on = [«circuit.web»]")],
   ['Unknown handler "h"', 'Circuit "web"', calling("notify = [«handler.h»]")],
   ['Unknown handler "h"', "in the module block", inCircuit(call(notify) + handler), role(validStep("s", "notify = [«handler.h»]"))],

@@ -87,7 +87,7 @@ export function checkSettings(
 const findAnsibleAdvice = (
   item: Attribute | Block,
   schema: BlockSchema,
-  context: SettingsContext,
+  context: SettingsValidationContext,
 ): ArgumentAdvice | undefined =>
   item.kind === "attribute"
     ? findArgumentAdvice(

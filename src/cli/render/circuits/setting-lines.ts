@@ -72,10 +72,10 @@ export function settingLines(
  * is the only difference, the marker is reworded instead, because the diff would otherwise show two identical lines.
  */
 function withoutEndOfFileMarker(
-  lines: readonly Line[],
+  lines: readonly PlanOutputLine[],
   before: string | undefined,
   after: string | undefined,
-): Line[] {
+): PlanOutputLine[] {
   const isOnlyDifference = `${before}\n` === after || before === `${after}\n`;
   return lines.flatMap((each) => {
     if (each.mark !== " " || each.text !== "\\ No newline at end of file") return [each];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { invalidStatus } from "../../shell/put-script.ts";
+import { invalidStatus } from "../../shell/put-file-script.ts";
 import { putError } from "./put-file.ts";
 
 type Arguments = Parameters<typeof putError>;
