@@ -1,5 +1,6 @@
 /**
- * @module Attributes exceptions in a plug-in's hooks to that plug-in, so that they are not reported as bugs in Conn3x.
+ * @module Reports exceptions from a plug-in's code as failures of that plug-in, so that they are not mistaken for bugs
+ * in Conn3x.
  */
 
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -9,10 +10,9 @@ import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Wraps the hooks of a plug-in's kind (resource type), so that their exceptions become an `ThirdPartyCodeError` that
- * names the plug-in. The error shows where the exception was thrown, but omits its message, which may contain a secret.
- * Functions that a hook returns are not wrapped.
- *
+ * Wraps the functions of a resource type that a plug-in defines, so that their exceptions are rethrown as a
+ * `ThirdPartyCodeError` that names the plug-in. The error shows where the exception was thrown, but omits its message,
+ * which may contain a secret. Callbacks that these functions return are not wrapped.
  * @param plugin the plug-in's name in `conn3x.json`
  */
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {

@@ -1,11 +1,12 @@
-/** @module Reads the JSON files that configure and pin plug-ins. */
+/** @module Reads the JSON files for plug-ins, such as `conn3x.json` and the lock file. */
 import { basename } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
 
 /**
- * Reads and parses a JSON file. Returns a diagnostic on failure, and an undefined `json` if the file does not exist.
+ * Reads and parses a JSON file. Returns `{ json: undefined }` if the file does not exist, and an error diagnostic if it
+ * is unreadable or invalid.
  */
 export function readJsonFile(path: string): { readonly json: unknown } | Diagnostic {
   try {

@@ -1,6 +1,6 @@
 /**
- * @module Loads the plug-ins listed in `conn3x.json`. A plug-in is a JavaScript module or an executable that provides
- * additional kinds (resource types).
+ * @module Loads the plug-ins listed in `conn3x.json`. A plug-in is a JavaScript module or an executable that adds
+ * resource types.
  */
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -37,10 +37,9 @@ interface SharedPlugins {
 const pluginsByDirectory = new Map<string, SharedPlugins>();
 
 /**
- * Loads the plug-ins listed in a directory's `conn3x.json` and registers their kinds (resource types). Call this
- * function before looking up any resource type.
- *
- * @param refused if set, plug-ins are disabled for this reason, such as `-no-exec is set`
+ * Loads the plug-ins listed in a directory's `conn3x.json` and registers their resource types. Call this function
+ * before looking up any resource type.
+ * @param refused the reason why plug-ins are disabled, such as `-no-exec is set`, or undefined if they are not
  */
 export async function loadPlugins(
   directory: string,

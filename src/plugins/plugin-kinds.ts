@@ -1,26 +1,28 @@
-/** @module Validates the kinds (resource type definitions) that a JavaScript plug-in exports. */
+/** @module Validates the resource type definitions in the `kinds` array that a JavaScript plug-in exports. */
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Checks that a kind name is in snake case, such as `systemd_unit`. The name is used as an HCL block type and in the
- * resource type `conn3x_NAME`.
+ * Checks that the name of a plug-in's resource type is in snake case, such as `systemd_unit`. The name is used as an
+ * HCL block type and, with the prefix `conn3x_`, as the OpenTofu resource type.
  */
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);
 
 /** The properties that every resource type definition must have, mapped to their expected `typeof` results. */
 const commonProperties = { name: "string", type: "string", schema: "object", id: "object" } as const;
-/** The additional required properties, which depend on whether the definition is for a step or an action. */
+/**
+ * The additional properties that a resource type definition must have. They differ between steps, which manage state on
+ * a host, and actions, which only run an operation.
+ */
 const propertiesByRole = {
   step: { facts: "object", observe: "function", operate: "function", remove: "function" },
   action: { run: "function" },
 } as const;
 
 /**
- * Validates and returns the `kinds` export of a plug-in module.
- *
+ * Validates the resource type definitions that a plug-in module exports as `kinds`.
  * @param exported the module's exports
  * @param taken the resource types that are already registered
- * @returns the kinds, or an error phrase that completes the sentence "The plug-in NAME …"
+ * @returns the definitions, or an error phrase that completes the sentence "The plug-in NAME …"
  */
 export function validateExportedKinds(
   exported: unknown,

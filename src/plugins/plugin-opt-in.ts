@@ -7,7 +7,7 @@ import { quoted } from "../diagnostics/quote-names.ts";
 
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
-/** The context in which a run loads plug-ins. */
+/** The settings that determine where plug-ins are found and whether they may run. */
 export interface PluginLoadContext {
   /** The configuration directory, which contains `conn3x.json` and the lock file. */
   readonly directory: string;

@@ -8,8 +8,8 @@ import { unify } from "../../values/unify.ts";
 import { isUnknown, objectValue, tupleValue, type Value } from "../../values/value.ts";
 
 /**
- * The defaults that `optional(type, default)` declares in a type constraint, at any depth. Different properties are set
- * for objects, collections and tuples.
+ * The default values that a type constraint declares with `optional(type, default)`, including those in nested types.
+ * The fields in use depend on whether the type is an object, a collection or a tuple.
  */
 export interface OptionalAttributeDefaults {
   /** The default value of each optional attribute of an object type. */
@@ -23,10 +23,9 @@ export interface OptionalAttributeDefaults {
 }
 
 /**
- * Replaces each missing or null optional attribute of a value with its default. Nested defaults also apply to default
- * values, and marks are preserved.
- *
- * The caller must convert the result to the constraint's type afterwards.
+ * Replaces each missing or null optional attribute of a value with its default, recursively. Sensitive and ephemeral
+ * values stay marked as such.
+ * The caller must then convert the result to the declared type.
  */
 export function applyDefaults(value: Value, defaults: OptionalAttributeDefaults | undefined): Value {
   if (defaults === undefined || value.data === null || isUnknown(value)) return value;

@@ -15,11 +15,11 @@ export interface ExpressionReference {
    */
   readonly steps: readonly PathStep[];
   /**
-   * The accesses from the first computed key onwards, with undefined for each computed key. For `module.a[each.key].b`,
-   * this is `[undefined, b]`.
+   * The rest of the reference, starting at the first key that is not a literal. Such keys are stored as undefined, so
+   * `module.a[each.key].b` gives `[undefined, b]`.
    */
   readonly remainingSteps?: readonly (PathStep | undefined)[];
-  /** The source range that covers `root` and `steps`. */
+  /** The source location of the reference, up to its first computed key. */
   readonly range: SourceRange;
 }
 

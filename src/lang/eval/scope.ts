@@ -16,14 +16,14 @@ export interface Scope {
    * up to the first unknown or sensitive key.
    */
   readonly resolve?: (root: string, steps: readonly PathStep[]) => ReferenceResolution | undefined;
-  /** Returns all root names, which are used for suggestions in error messages. */
+  /** Returns all top-level names, such as `var` and `local`, for "Did you mean" suggestions in error messages. */
   readonly names: () => Iterable<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
 }
 
 /**
- * The result of resolving a reference: either an error or a value. `consumed` is the number of attribute and index
- * accesses that the value already covers. The evaluator applies the remaining ones.
+ * The result of resolving a reference such as `var.a.b`: either a value or an error. `consumed` is the number of
+ * attribute and index accesses that were resolved. The evaluator applies the rest to the value.
  */
 export type ReferenceResolution =
   | { readonly value: Value; readonly consumed: number }

@@ -128,9 +128,9 @@ class TemplateStringBuilder {
 }
 
 /**
- * Trims the known prefix of a partly unknown string so that it stays valid when more text is appended. Unicode
- * normalisation could merge the last character with a following accent, so it is dropped unless it is whitespace or
- * ASCII punctuation.
+ * Shortens the known prefix of a partly unknown string so that it is still a prefix of the final value. The last
+ * character is dropped because Unicode normalisation could merge it with an accent that follows. Whitespace and ASCII
+ * punctuation are kept.
  */
 function safePrefix(text: string): string {
   const whole = text.normalize("NFC");

@@ -12,7 +12,7 @@ import { type Evaluator, reportFailure } from "./evaluator.ts";
 
 type AttributeOrIndexAccess = AttributeAccess | IndexAccess;
 
-/** One attribute or index access in a traversal. */
+/** One attribute or index access in a reference, such as `.network` or `[0]` in `var.network[0]`. */
 interface TraversalAccessStep {
   readonly access: AttributeOrIndexAccess;
   /** The evaluated key of an index access, or undefined for an attribute access. */

@@ -37,8 +37,8 @@ export interface TypeConstraint {
 }
 
 /**
- * Parses a type expression into a type constraint. Each invalid part produces a diagnostic and becomes the dynamic
- * type.
+ * Parses a type expression such as `list(string)` into a type constraint. Invalid parts are reported as errors and
+ * treated as `any`.
  */
 export function parseTypeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];

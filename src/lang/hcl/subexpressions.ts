@@ -9,7 +9,7 @@ import type {
   TemplatePart,
 } from "./syntax-tree.ts";
 
-/** The variable names of the `for` expressions and directives that enclose an expression. They shadow other names. */
+/** The names of the loop variables that enclosing `for` expressions and directives declare. They shadow outer names. */
 export type BoundNames = ReadonlySet<string>;
 
 export const noBoundNames: BoundNames = new Set();
@@ -34,7 +34,10 @@ export function forEachSubexpression(
   } else for (const part of listSubexpressions(expression)) visit(part, bound);
 }
 
-/** Returns the direct subexpressions of an expression that cannot bind names. */
+/**
+ * Returns the direct subexpressions of an expression. Templates and `for` expressions are handled separately, because
+ * they can declare loop variables.
+ */
 function listSubexpressions(
   expression: Exclude<Expression, TemplateExpression | ForExpression>,
 ): readonly Expression[] {
@@ -91,7 +94,7 @@ function forEachTemplateExpression(
   }
 }
 
-/** Returns the bound names extended with the variables of a `for`. */
+/** Returns a copy of `bound`, the set of loop variables in scope, with the key and value variables of a `for` added. */
 export function addBoundNames(
   bound: BoundNames,
   { keyName, valueName }: { readonly keyName: string | undefined; readonly valueName: string },

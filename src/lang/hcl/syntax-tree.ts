@@ -9,7 +9,10 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 /** The attributes and blocks of a file or block, in source order. */
 export interface HclBody extends SourceRange {
   readonly items: readonly (Attribute | Block)[];
-  /** The ranges between items that could not be parsed because of syntax errors. They may contain further items. */
+  /**
+   * The source ranges that the parser skipped because of syntax errors. They may contain attributes or blocks that are
+   * missing from `items`.
+   */
   readonly gaps?: readonly SourceRange[];
 }
 
@@ -57,16 +60,15 @@ export type Expression =
   | DualFormExpression;
 
 /**
- * A compiler-generated expression with two equivalent forms. The parser never produces this node.
- *
- * `written` is the plain HCL form, which is used to print and analyse the tree. `meaning` expresses the compiler's
- * intent with internal constructs, and an evaluator that supports them uses it instead.
+ * An expression that the compiler generates in two equivalent forms. The parser never produces this node.
+ * `written` is standard HCL, and is used for printing and analysis. `meaning` uses Conn3x's internal extensions, and is
+ * evaluated instead if the evaluator supports them.
  */
 export interface DualFormExpression extends SourceRange {
   readonly kind: "meant";
   /**
-   * The internal form of the expression. It may use root names that are not valid identifiers, so they cannot collide
-   * with names in the source.
+   * The form of the expression that only Conn3x can evaluate. It may refer to internal variables, whose names are
+   * deliberately not valid identifiers so that they cannot collide with user-defined names.
    */
   readonly meaning: Expression;
   readonly written: Expression;
@@ -119,7 +121,7 @@ export interface TemplateIf extends SourceRange {
   readonly then: readonly TemplatePart[];
   /** The parts of the `else` branch, or undefined if the directive has no `else`. */
   readonly otherwise: readonly TemplatePart[] | undefined;
-  /** The strip markers of the `if`, `else` and `endif` sequences. */
+  /** The `~` whitespace markers on `%{ if }`, `%{ else }` and `%{ endif }`. */
   readonly strips: {
     readonly if: TemplateStripMarkers;
     readonly else?: TemplateStripMarkers;
@@ -137,13 +139,16 @@ export interface TemplateFor extends SourceRange {
   readonly strips: { readonly for: TemplateStripMarkers; readonly endfor: TemplateStripMarkers };
 }
 
-/** The sides of a template sequence that have a `~` strip marker. */
+/** Whether a `${…}` or `%{…}` has a `~` marker on its left or right side. The marker strips adjacent whitespace. */
 export interface TemplateStripMarkers {
   readonly left: boolean;
   readonly right: boolean;
 }
 
-/** A reference to a root name, such as `var`, `each`, `conn3x_file` or a `for` variable. */
+/**
+ * The first name in a reference, such as `var` in `var.port`. Other examples are `each`, `conn3x_file` and the
+ * variables of a `for`.
+ */
 export interface VariableExpression extends SourceRange {
   readonly kind: "variable";
   readonly name: string;
@@ -275,7 +280,10 @@ export interface ForExpression extends SourceRange {
  */
 export const invalidExpressionRoot = "NOT UNDERSTOOD";
 
-/** Creates the node that replaces an invalid expression whose error has already been reported. Its value is unknown. */
+/**
+ * Creates a placeholder for an invalid expression whose error has already been reported. The placeholder evaluates to
+ * an unknown value.
+ */
 export const invalidExpressionAt = ({ file, start, end }: SourceRange): Expression => ({
   kind: "variable",
   name: invalidExpressionRoot,
@@ -284,6 +292,6 @@ export const invalidExpressionAt = ({ file, start, end }: SourceRange): Expressi
   end,
 });
 
-/** Checks whether an expression is the replacement node for an invalid expression. */
+/** Checks whether an expression is the placeholder that {@link invalidExpressionAt} creates after an error. */
 export const isInvalidExpression = (expression: Expression): boolean =>
   expression.kind === "variable" && expression.name === invalidExpressionRoot;

@@ -49,7 +49,10 @@ const matchesNothing = "[]";
 
 /** A character class, an equivalence class or a collating symbol (POSIX, section 9.3.5). */
 const namedMember = String.raw`\[(?::\w+:|=.=|\..\.)\]`;
-/** A member of a bracket expression, except `]`, which is a member only in the first position. */
+/**
+ * Matches one element inside a glob's `[…]`, such as `a` or `[:digit:]`. It excludes `]`, which is literal only in the
+ * first position.
+ */
 const member = String.raw`(?:${namedMember}|\\.|(?!${namedMember})[^\]\\])`;
 
 /** The character classes of the POSIX locale. */
@@ -68,12 +71,12 @@ const characterClasses = new Map([
   ["xdigit", "0-9A-Fa-f"],
 ]);
 
-/** A character class, or one character with the optional end of its range. */
+/** Matches a character class such as `[:digit:]`, a range such as `a-z`, or a single character. */
 const classOrRange = /\[:(\w+):\]|(\[=.=\]|\[\..\.\]|\\?.)(?:-(\[\..\.\]|\\?.))?/gs;
 
 /**
- * Translates the content of a bracket expression. A reversed range is empty, and an unknown class makes the whole
- * expression match nothing.
+ * Translates the content of a glob's `[…]` to a regular expression. A reversed range such as `z-a` is ignored. If a
+ * class name is unknown, the result never matches.
  */
 function translateBracket(members: string, isNegated: boolean): string {
   const character = (written: string) => (written.length > 2 ? written[2]! : written.at(-1)!);
@@ -87,8 +90,8 @@ function translateBracket(members: string, isNegated: boolean): string {
 }
 
 /**
- * Translates a pattern for the names of hosts, groups or steps. A character is a Unicode code point.
- *
+ * Converts a glob for host, group or step names, such as `web[1-3]*`, to a regular expression. `?` matches one Unicode
+ * code point.
  * @returns undefined if a range is reversed, such as `[3-1]`.
  */
 export function hostGlobRegExp(pattern: string): RegExp | undefined {

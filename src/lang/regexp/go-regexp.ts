@@ -1,8 +1,7 @@
 /**
  * @module Compiles regular expressions in Go's RE2 syntax, for both HCL functions and resource settings.
- *
- * Using Go's syntax makes a circuit behave the same in every engine. Matching takes linear time, so no pattern can make
- * a plan hang.
+ * Using Go's syntax ensures that patterns behave as they do in OpenTofu. Matching takes linear time, so a pattern
+ * cannot make a plan hang.
  */
 import type { RE2JS, RE2JSSyntaxException } from "re2js";
 import { preparePattern } from "./go-pattern.ts";
@@ -29,7 +28,10 @@ export interface GoMatch {
   readonly text: string;
   /** The text of each capture group, or undefined for a group that did not participate in the match. */
   readonly groups: readonly (string | undefined)[];
-  /** The indexes in `groups` for each group name, in ascending order. */
+  /**
+   * Maps each capture group name to its indexes in `groups`, in ascending order. Go allows several groups to share a
+   * name.
+   */
   readonly positions: ReadonlyMap<string, readonly number[]>;
 }
 
@@ -47,7 +49,7 @@ export interface PatternError {
 
 export const isGoRegExp = (compiled: GoRegExp | PatternError): compiled is GoRegExp => "matches" in compiled;
 
-/** The cache of compiled patterns. A circuit typically has few patterns but evaluates them for every host. */
+/** The cache of compiled patterns. A configuration typically has few patterns but evaluates them for every host. */
 const compiled = new Map<string, GoRegExp | PatternError>();
 const maximumCacheSize = 200;
 
@@ -73,8 +75,8 @@ function compile(pattern: string): GoRegExp | PatternError {
       try {
         return wrapRegExp(library.RE2JS.compile(prepared.pattern), prepared.names);
       } catch (other) {
-        // Report the error from the rewritten pattern, because the original error may be about valid Go syntax that
-        // re2js lacks.
+        // Report the error for the rewritten pattern. The first error may only mean that re2js does not support some
+        // valid Go syntax.
         error = other;
       }
     }

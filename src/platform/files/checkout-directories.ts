@@ -1,5 +1,6 @@
 /**
- * @module Determines which directories belong to a checkout, whose author may be an attacker.
+ * @module Determines which directories belong to the Git checkout that contains the configuration. File access is
+ * confined to them, because the configuration may be malicious.
  */
 import { existsSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
@@ -7,8 +8,8 @@ import { dirname, join, relative } from "node:path";
 import { isInside, resolvePath } from "./resolve-path.ts";
 
 /**
- * Returns the root of the Git working tree that contains a resolved directory, or undefined if there is none. A working
- * tree that contains the home directory is ignored, because it holds the operator's dotfiles.
+ * Returns the root of the Git working tree that contains `directory`, or undefined outside a repository. A repository
+ * that contains the user's home directory is assumed to be a dotfiles repository and is ignored.
  */
 export function findWorkingTree(directory: string): string | undefined {
   if (existsSync(join(directory, ".git")))
@@ -26,7 +27,10 @@ export const isProtected = (path: string, root: string): boolean =>
 
 const resolvedInHomes = new Map<string, readonly string[]>();
 
-/** Resolves a name relative to both `$HOME` and the home directory in the passwd database, which OpenSSH uses. */
+/**
+ * Resolves a path such as `.ssh` against both `$HOME` and the home directory from the passwd database. The two can
+ * differ, and OpenSSH uses the latter.
+ */
 function resolveInHomes(name: string): readonly string[] {
   const paths =
     resolvedInHomes.get(name) ??

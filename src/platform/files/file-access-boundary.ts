@@ -1,10 +1,9 @@
 /**
- * @module Prevents a checkout from accessing files outside its directory on the controller. `write.ts` applies these
- * rules to every write, and `read-regular.ts` applies them to reads. Nothing is restricted until {@link confineFiles}
- * is called.
- *
- * Checking a path and using it are separate system calls. This race is acceptable because the attacker only supplies
- * files and has no process on the controller.
+ * @module Prevents a malicious configuration from accessing files outside its repository on the machine that runs
+ * Conn3x. `write.ts` enforces this for writes and `read-regular.ts` for reads. Access is unrestricted until
+ * {@link confineFiles} is called.
+ * A path could change between being checked and being used. This race is acceptable because the attacker only supplies
+ * files and cannot run processes on this machine.
  */
 import { basename, dirname } from "node:path";
 import { findWorkingTree, isProtected } from "./checkout-directories.ts";
@@ -15,23 +14,24 @@ export type FileAccessMode = "read" | "write";
 export interface FileConfinementOptions {
   /** Whether reads are also restricted to the checkout, which the `-untrusted` flag enables. */
   readonly isUntrusted: boolean;
-  /** Whether writes may reach the whole checkout instead of only the configuration directory. */
+  /** Whether files may be written anywhere in the Git repository, rather than only in the configuration directory. */
   readonly writesInCheckout: boolean;
 }
 
 interface FileAccessBoundary {
   /**
-   * The Git working tree that contains the configuration directory, or the configuration directory if there is none.
+   * The root of the Git repository that contains the configuration. Outside a repository, this is the configuration
+   * directory itself.
    */
   readonly checkout: string;
-  /** The directory to which each type of access is restricted, or undefined if it is unrestricted. */
+  /** The directories to which reads and writes are confined. Undefined means that access is unrestricted. */
   readonly roots: Readonly<Record<FileAccessMode, string | undefined>>;
   readonly grants: Map<string, PathAccessGrant>;
 }
 
 /**
- * An exception that allows access to a path outside the repository. Only paths chosen by the operator or by Conn3x
- * receive one.
+ * Permission to access one path outside the repository. It is granted only for paths that the user or Conn3x chose,
+ * never for paths from the configuration.
  */
 interface PathAccessGrant {
   readonly path: ResolvedPath;
@@ -41,7 +41,10 @@ interface PathAccessGrant {
 
 let boundary: FileAccessBoundary | undefined;
 
-/** Confines file access for the rest of this process. The working directory must be the configuration directory. */
+/**
+ * Restricts file access to the configuration directory or its repository for the lifetime of this process. Call it
+ * after changing to the configuration directory.
+ */
 export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementOptions): void {
   const directory = process.cwd();
   const checkout = findWorkingTree(directory) ?? directory;
@@ -53,12 +56,11 @@ export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementO
 export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
 
 /**
- * Permits access to a path outside the boundary. The path must not come from the checkout. Write access includes read
- * access.
- *
+ * Allows access to a path outside the repository. Never pass a path from the configuration, which may be untrusted.
+ * Write access includes read access.
  * @param extent `file` also covers the file's backup, lock, journal and temporary files, and `directory` covers the
  *   contents
- * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a checkout
+ * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a repository
  */
 export function grantAccess(path: string, access: FileAccessMode, extent: PathAccessGrant["extent"]): void {
   if (boundary === undefined || (boundary.roots[access] === undefined && access === "read")) return;
@@ -70,10 +72,9 @@ export function grantAccess(path: string, access: FileAccessMode, extent: PathAc
 }
 
 /**
- * Checks that a path is inside the boundary or was granted.
- *
- * @param subject `entry` for operations that do not follow a link in the last component
- * @throws an error for which {@link isBoundaryError} is true, or the file system's error
+ * Checks that a path is inside the directory to which file access is confined, or was allowed with {@link grantAccess}.
+ * @param subject `entry` to check a symbolic link itself rather than its target
+ * @throws an error for which {@link isBoundaryError} is true, or a file system error
  */
 export function checkAccess(
   path: string,
@@ -100,13 +101,16 @@ export function checkConfiguredPath(path: string, access: FileAccessMode): void 
   if (!isWithin(resolved, resolved.target, root)) throw boundaryError(resolved.target, access, root);
 }
 
-/** Checks whether an error was thrown because a path violates the file access boundary. */
+/**
+ * Checks whether an error was thrown because a path is off limits to the configuration, for example because it is
+ * outside the repository.
+ */
 export const isBoundaryError = (error: unknown): boolean =>
   String((error as NodeJS.ErrnoException).code).startsWith("ERR_CHECKOUT_");
 
 /**
- * Checks whether a path is allowed below `root`. Links in `/proc` are rejected, because they may not lead where they
- * appear to (proc(5), `/proc/pid/root`).
+ * Checks whether a path is inside `root` and not in `.git` or `~/.ssh`. Paths that follow a link in `/proc` are
+ * rejected, because such links can misreport their target (see `/proc/pid/root` in proc(5)).
  */
 const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean =>
   isInside(path, root) && !isProtected(path, root) && !links.some((link) => isInside(link, "/proc"));

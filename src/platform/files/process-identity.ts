@@ -9,7 +9,7 @@ import { hostname } from "node:os";
 /** The data that uniquely identifies a process. Every field except `pid` is empty if the system does not provide it. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** The host name of the machine or container. It is the fallback for systems that have no boot ID. */
+  /** The host name of the machine or container. It identifies the machine on systems that do not provide a boot ID. */
   readonly machine: string;
   /** The content of `/etc/machine-id`, which persists across reboots. */
   readonly machineId: string;

@@ -1,6 +1,6 @@
 /**
- * @module Reads only regular files, because a pipe or device could block forever or return endless data. Any file in a
- * checkout could be a link to one. The null device is allowed and is read as an empty file.
+ * @module Reads files, but rejects pipes and devices, which could block forever or return endless data. An untrusted
+ * repository could contain symbolic links to them. `/dev/null` is allowed and is treated as an empty file.
  */
 import {
   closeSync,
@@ -27,8 +27,7 @@ export interface ReadRegularOptions {
 
 /**
  * Reads the content of a regular file.
- *
- * @throws the file system's error, or an error if the path is not a regular file or is outside the boundary
+ * @throws a file system error, or an error if the path is not a regular file or `-untrusted` forbids reading it
  */
 export async function readRegular(path: string): Promise<Buffer> {
   checkAccess(path, "read");
@@ -36,8 +35,8 @@ export async function readRegular(path: string): Promise<Buffer> {
 }
 
 /**
- * Like {@link readRegular}, but may read outside the repository. It is meant for SSH keys and configuration files,
- * whose paths `src/host/ssh` checks itself.
+ * Like {@link readRegular}, but can also read files outside the repository. Use it only for SSH keys and SSH
+ * configuration files, whose paths are validated in `src/host/ssh`.
  */
 export async function readLoginFile(path: string): Promise<Buffer> {
   const file = await open(path, flags);
@@ -55,7 +54,10 @@ export async function getRegularFileSize(path: string): Promise<number> {
   return isNullDevice(stats) ? 0 : stats.size;
 }
 
-/** Opens a file that may be larger than memory. @throws an error for a path outside the boundary */
+/**
+ * Opens a file as a stream, so that it does not have to fit in memory.
+ * @throws an error if `-untrusted` forbids reading the file
+ */
 export function streamFile(path: string): ReadStream {
   checkAccess(path, "read");
   return createReadStream(path);
@@ -67,7 +69,7 @@ export function readRegularSync(path: string, options: ReadRegularOptions = {}):
   return readLoginFileSync(path, options);
 }
 
-/** Like {@link readLoginFile}, but synchronous. */
+/** Synchronously reads a file such as an SSH key, which may be outside the repository. See {@link readLoginFile}. */
 export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOptions = {}): Buffer {
   const file = openSync(path, pipes ? constants.O_RDONLY : flags);
   try {
@@ -80,15 +82,14 @@ export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOp
 }
 
 /**
- * Checks whether a file is the null device. Returns false for regular files, and for directories, which fail when they
- * are read.
- *
+ * Returns true for `/dev/null`, and false for a regular file or a directory. Directories are not rejected here, because
+ * reading them fails anyway.
  * @throws an error for any other type of file
  */
 function isNullDevice(stats: Stats): boolean {
   if (stats.isFile() || stats.isDirectory()) return false;
   const nullDevice = statSync(devNull, { throwIfNoEntry: false });
   if (stats.isCharacterDevice() && stats.rdev === nullDevice?.rdev) return true;
-  // The error imitates a system error, so that diagnostics show its message.
+  // Make this look like a Node.js system error, so that its message is shown to the user.
   throw Object.assign(new Error("the path is not a regular file"), { code: "EINVAL", syscall: "read" });
 }

@@ -9,7 +9,7 @@ import { checkAccess } from "./file-access-boundary.ts";
 import { open, openDirectory, rename, rm, writeFile } from "./write.ts";
 
 export interface ReplaceFileOptions {
-  /** The path of another file whose mode and owner are copied, if it exists. */
+  /** The path of a file to copy the mode and owner from. It is ignored if that file does not exist. */
   readonly like?: string;
   /** The permission bits to use, regardless of the file's previous mode. */
   readonly mode?: number;

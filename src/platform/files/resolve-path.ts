@@ -7,7 +7,10 @@ import { dirname, isAbsolute, join } from "node:path";
 
 /** The result of resolving a path. All paths are absolute, and their parent directories contain no symbolic links. */
 export interface ResolvedPath {
-  /** The directory entry that the path names, which may be a link. `unlink` and `rename` act on it. */
+  /**
+   * The resolved path without following a symbolic link in the last component. This is the path that `unlink` and
+   * `rename` act on.
+   */
   readonly entry: string;
   /** The path of the file that `open` would access, after following all links. */
   readonly target: string;
@@ -46,11 +49,13 @@ export function resolvePath(path: string): ResolvedPath {
   return { ...walk(process.cwd(), path), links };
 }
 
-/** Returns whether `path` is `directory` or lies below it. Both must be resolved. */
+/**
+ * Checks whether `path` is equal to or inside `directory`. Both must be absolute paths with symbolic links resolved.
+ */
 export const isInside = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
 
-/** Creates an error that imitates a failed system call, so that diagnostics show its message. */
+/** Creates an error that looks like a Node.js system error, so that its message is shown to the user. */
 export const systemError = (code: string, message: string): Error =>
   Object.assign(new Error(message), { code, syscall: "open" });
 

@@ -17,19 +17,27 @@ export interface RunDirectory {
 }
 
 const namePrefix = "conn3x-run-";
-/** The name of the file that records the owning process as a {@link ProcessIdentity} in JSON. */
+/**
+ * The name of the JSON file that records which process created the temporary directory. See {@link ProcessIdentity}.
+ */
 const ownerFile = "owner.json";
-/** The age in milliseconds after which a directory without an owner file is considered abandoned. */
+/**
+ * The age in milliseconds after which a temporary directory is considered abandoned if its `owner.json` is missing or
+ * corrupt.
+ */
 const maxCreationMs = 3_600_000;
 
-/** Returns a placeholder path that has the same length as the path of a run directory in `parent`. */
+/**
+ * Returns an example path for a temporary directory in `parent`, so that callers can check its length before creating
+ * it.
+ */
 export const sampleRunDirectoryPath = (parent: string): string => join(parent, `${namePrefix}XXXXXX`);
 
 /**
- * Creates a private run directory, after removing abandoned run directories from the same parent.
- *
+ * Creates a private temporary directory for this run. It first removes any directories that killed runs left in the
+ * same location.
  * @param parents the candidate parent directories, which are tried in order
- * @throws the file system's error for the first parent if all of them fail
+ * @throws the error from the first candidate if all of them fail
  */
 export async function makeRunDirectory(
   parents: readonly string[] = temporaryDirectories(),
@@ -81,10 +89,9 @@ async function removeAbandoned(parent: string): Promise<void> {
 }
 
 /**
- * Checks whether a run directory was left behind by a process that has exited. Directories of other users are never
- * considered abandoned, because their owner files could be forged.
- *
- * @throws the file system's error
+ * Checks whether a temporary directory was left behind by a Conn3x process that has exited. Other users' directories
+ * are never considered abandoned, because their `owner.json` could be forged.
+ * @throws a file system error
  */
 async function isAbandoned(directory: string): Promise<boolean> {
   const status = lstatSync(directory);
@@ -108,15 +115,14 @@ const isIdentity = (value: unknown): value is ProcessIdentity =>
   typeof value === "object" && value !== null && "pid" in value && typeof value.pid === "number";
 
 /**
- * The maximum length of the parent directory in bytes. Socket paths are limited to 104 bytes on macOS (108 on Linux),
- * and `ssh` adds 17 while binding.
+ * The maximum length in bytes of the parent directory's path. Socket paths are limited to 104 bytes on macOS (108 on
+ * Linux), and `ssh` appends a temporary 17-byte suffix when it creates a control socket.
  */
 const maxSocketParentLength = 60;
 
 /**
- * Creates a run directory whose path is short enough for OpenSSH's control sockets.
- *
- * @throws the file system's error if the directory cannot be created in any location
+ * Creates a private temporary directory whose path is short enough for OpenSSH's control sockets.
+ * @throws a file system error if the directory cannot be created in any location
  */
 export function makeShortRunDirectory(): Promise<RunDirectory> {
   const { XDG_RUNTIME_DIR: ofUser } = process.env;

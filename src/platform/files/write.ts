@@ -1,9 +1,8 @@
 /**
- * @module Wraps Node's functions for creating, changing and removing files. No other module writes files on the
- * controller.
- *
- * Each wrapper first checks its paths against the boundary in `boundary.ts`, and reports a violation like a file system
- * error.
+ * @module Wraps Node's functions for creating, changing and removing files. All local file writes must go through this
+ * module.
+ * Each wrapper first checks that writing to the path is allowed (see `file-access-boundary.ts`), and otherwise throws
+ * an error that looks like a file system error.
  */
 import * as fs from "node:fs";
 import { checkAccess, grantAccess } from "./file-access-boundary.ts";
@@ -18,7 +17,7 @@ type Operation = (...args: never[]) => unknown;
 function withBoundaryCheck<F extends Operation>(operation: F, ...subjects: PathArgumentChecks): F {
   return ((...args: never[]) => {
     for (const [index, subject] of subjects.entries()) {
-      // A file descriptor was checked when it was opened.
+      // Skip file descriptors, because their paths were checked when they were opened.
       if (typeof args[index] !== "number") checkAccess(String(args[index]), "write", subject);
     }
     return operation(...args);
@@ -46,12 +45,15 @@ export const renameSync = withBoundaryCheck(fs.renameSync, "entry", "entry");
 export const rmSync = withBoundaryCheck(fs.rmSync, "entry");
 export const writeFileSync = withBoundaryCheck(fs.writeFileSync, "target");
 
-/** Opens a directory read-only so that it can be synced. This modifies no file, so the boundary is not checked. */
+/**
+ * Opens a directory read-only for `fsync`. It skips the check for write access, because it does not modify any files.
+ */
 export const openDirectory = (path: string): Promise<fs.promises.FileHandle> =>
   fs.promises.open(path === "" ? "." : path, fs.constants.O_RDONLY);
 
 /**
- * Creates a private temporary directory and grants write access to it. `prefix` must not come from the configuration.
+ * Creates a private temporary directory and adds it to the paths that Conn3x may write to. Never pass a `prefix` from
+ * the configuration, which may be untrusted.
  */
 export function mkdtempSync(prefix: string): string {
   grantAccess(prefix, "write", "file");

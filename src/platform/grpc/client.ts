@@ -29,7 +29,9 @@ const statusNames =
 /** The length of the prefix of each gRPC message, which is a one-byte compression flag and a four-byte length. */
 const prefixLength = 5;
 
-/** Starts an HTTP/2 session on an existing socket. Connection errors are reported through the results of its calls. */
+/**
+ * Starts an HTTP/2 session on an existing socket. Connection errors are not thrown, but show up as failed gRPC calls.
+ */
 export const connectOverSocket = (socket: Duplex): ClientHttp2Session =>
   // Node resets streams if the pending data exceeds maxSessionMemory, which is in megabytes and defaults to 10.
   connect("http://localhost", { createConnection: () => socket, maxSessionMemory: 4096 }).on(

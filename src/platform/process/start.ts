@@ -1,6 +1,7 @@
 /**
- * @module Starts programs on the controller. No other module may do so. The `-no-exec` flag and commands that must not
- * run programs disable it, so that an untrusted configuration cannot start proxy commands, transports or engines.
+ * @module Starts local programs. All child processes must be started through this module, so that `-no-exec` and
+ * certain commands can disable execution. This stops an untrusted configuration from running programs, such as an SSH
+ * proxy command.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
@@ -14,7 +15,9 @@ export function disableProgramExecution(): void {
   isDisabled = true;
 }
 
-/** Checks whether programs may be started, for callers that want to report a more specific error. */
+/**
+ * Checks whether starting programs is allowed. Callers can use this to report a more specific error before they try.
+ */
 export const mayStartPrograms = (): boolean => !isDisabled;
 
 /** The error that is thrown when a program is started while execution is disabled. */
@@ -37,8 +40,8 @@ export const startProgram = ((program: string, ...rest: []) => {
 }) as typeof spawn;
 
 /**
- * Starts a plug-in like Node's `spawn`, even if execution is disabled, because commands such as `validate` need its
- * schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`.
+ * Starts a plug-in with Node's `spawn`, even if starting other programs is disabled, because commands such as
+ * `validate` need the plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`.
  */
 export const startPermittedPlugin = spawn;
 

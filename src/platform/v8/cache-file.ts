@@ -1,6 +1,6 @@
 /**
- * @module Stores V8 code caches on disk. A cache is executable code, so it is read only if no other user can write to
- * it.
+ * @module Stores V8 code caches on disk. A cache contains executable code, so it is ignored if another user can write
+ * to it.
  */
 import {
   closeSync,
@@ -24,14 +24,16 @@ export interface CacheFile {
   write(content: () => Buffer): void;
 }
 
-/** The maximum number of caches per user. Each takes a few megabytes, and older ones belong to previous versions. */
+/**
+ * The maximum number of cache files to keep per user. Each takes a few megabytes, and old files are usually left over
+ * from previous Conn3x versions.
+ */
 const maxCaches = 8;
 
 /**
- * Returns the cache file that is stored next to a bundle.
- *
- * @param identity a string that changes whenever the bundle changes. V8 itself checks only its version, its flags and
- *   the source length.
+ * Returns the V8 code cache file that is stored next to a bundled JavaScript file.
+ * @param identity a string that changes whenever the bundle changes. It is needed because V8 validates a cache only by
+ *   V8 version, flags and source length.
  */
 export const createBundleCache = (bundle: string, identity: string): CacheFile =>
   cacheFile(`${bundle}.cache`, identity, () => true);
@@ -45,7 +47,7 @@ export function createUserCache(identity: string, environment = process.env): Ca
   if (!isAbsolute(base)) return undefined;
   const directory = join(base, "conn3x", "code");
   return cacheFile(join(directory, `${identity}.cache`), identity, () => {
-    // Under `sudo -E`, the home directory belongs to another user. A missing home directory must not be created either.
+    // Do not write to another user's home directory, as would happen under `sudo -E`, and do not create a missing one.
     if (!isPrivate(statSync(existsSync(base) ? base : dirname(base)))) return false;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     removeOldest(directory);
@@ -63,7 +65,10 @@ function removeOldest(directory: string): void {
   for (const path of newestFirst.slice(maxCaches - 1)) rmSync(path, { force: true });
 }
 
-/** Creates the accessor for a cache file. `prepare` runs before each write and returns whether writing is allowed. */
+/**
+ * Creates an object that reads and writes a cache file. `prepare` runs before each write, and can return false to skip
+ * the write.
+ */
 function cacheFile(path: string, identity: string, prepare: () => boolean): CacheFile {
   // The header is padded because V8 copies cache data that is not aligned to eight bytes.
   const line = `${process.version} ${process.arch} ${identity}\n`;
@@ -97,8 +102,8 @@ function readPrivate(path: string): Buffer | undefined {
 }
 
 /**
- * Writes a file atomically. It is flushed because V8 does not detect corrupt bytecode, and synchronous because the
- * process may be exiting.
+ * Writes a cache file atomically. It calls `fsync` because V8 does not detect corrupt bytecode, and uses synchronous
+ * I/O because the process may be exiting.
  */
 function writeAtomically(path: string, content: () => Buffer): void {
   const temporary = `${path}.${process.pid}`;

@@ -18,18 +18,17 @@ export interface CachedModule<Exports> {
   /** Whether V8 accepted an existing code cache for this module. */
   readonly wasCached: boolean;
   /**
-   * Saves the bytecode compiled during this run to the cache, unless the cache is already complete. Call it only at
-   * exit, because it resets V8's flags.
+   * Saves the bytecode compiled during this run to V8's code cache. Only the first few runs update the cache. Call this
+   * only at exit, because it resets V8's flags.
    */
   save(): void;
 }
 
 /**
- * The number of runs that contribute to a cache before it is complete. The last byte of the cache stores the current
- * count.
- *
- * A single run does not cover enough code. For example, a first apply reads no state, and a provider's first start only
- * returns its schema.
+ * The number of runs that add bytecode to the code cache before it stops being updated. The last byte of the cache file
+ * counts these runs.
+ * One run does not execute enough of the code. For example, the first apply does not read any state, and the provider
+ * only returns its schema the first time it starts.
  */
 const contributingRuns = 4;
 

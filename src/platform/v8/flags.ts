@@ -25,10 +25,9 @@ export const keepBytecode = (): void => setFlagsFromString("--no-flush-bytecode"
 
 /**
  * The percentage by which the heap may grow before V8 collects garbage.
- *
- * By default, the heap grows to several times the live data (540 MB for 130 MB, measured with 20,000 instances). A
- * collection takes about 30 ms, mostly on another thread. This is the largest value that meets the budget of 10 KB per
- * instance (`npm run bench`).
+ * By default, the heap grows to several times the size of the live data (540 MB for 130 MB, measured with 20,000
+ * resource instances). A collection takes about 30 ms, mostly on another thread. 50 is the largest value that keeps
+ * memory use within 10 KB per resource instance (`npm run bench`).
  */
 const heapGrowthPercent = 50;
 
@@ -51,8 +50,8 @@ export function keepHeapSmallWhileWaiting(): void {
 }
 
 /**
- * Restores the default V8 flags, because V8 accepts a code cache only if it was created with the same flags. Every flag
- * is reset unconditionally, since a different bundle may have changed it.
+ * Restores the default V8 flags, because V8 rejects a code cache that was created with different flags. All flags are
+ * always reset, since another copy of this module in the same process may have changed them.
  */
 export function restoreFlags(): void {
   setFlagsFromString("--heap-growing-percent=0");

@@ -31,7 +31,10 @@ export interface PluginChildProcess {
   end(): Promise<void>;
 }
 
-/** The maximum number of output characters to keep, which is also the maximum length of the handshake. */
+/**
+ * The number of characters of a plug-in's most recent output to keep. It also limits the length of the handshake line
+ * that the plug-in prints at startup.
+ */
 const maxOutputLength = 4000;
 
 /**
@@ -79,7 +82,7 @@ async function spawnPlugin({ name, path, environment }: LaunchOptions, protocol:
       cwd: directory,
       env: { TMPDIR: directory, ...environment, ...protocol },
       stdio: ["ignore", "pipe", "pipe"],
-      // In a separate session, the plug-in has no terminal and survives Ctrl-C, so that running steps can finish.
+      // Start the plug-in in its own session, so that Ctrl-C does not kill it and operations in progress can finish.
       detached: true,
     });
     await once(program, "spawn");

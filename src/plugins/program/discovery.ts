@@ -70,8 +70,8 @@ function isFile(path: string): boolean {
 }
 
 /**
- * Checks that no untrusted user can write to a file or its parent directories. Such a user could swap the executable
- * after its checksum is verified. Returns a description of the first problem, or undefined.
+ * Checks whether an untrusted user could modify a plug-in's executable or its parent directories, and thus replace it
+ * after its checksum is verified. Returns a description of the first problem, or undefined if the permissions are safe.
  */
 function findUnsafePermissions(path: string, owners: readonly (number | undefined)[]): string | undefined {
   const status = statSync(path);

@@ -65,8 +65,8 @@ const countOpenBrackets = (tokens: readonly FormatToken[]): number =>
   tokens.reduce((sum, token) => sum + bracketChange(token), 0);
 
 /**
- * Indents the lines. A line that opens brackets adds one level of indentation until they are all closed, even if it
- * opens several, as in `merge({`.
+ * Indents the lines. A line that opens several brackets, such as `merge({`, adds only one level of indentation, which
+ * lasts until all of them are closed.
  */
 function indent(lines: readonly TokenLine[]): void {
   const steps: number[] = [];
@@ -100,8 +100,8 @@ function setSpacing({ lead, assign }: TokenLine): void {
 }
 
 /**
- * Vertically aligns the `=` signs or trailing comments of consecutive lines. They start one space after the longest
- * preceding text.
+ * Aligns the `=` signs or trailing comments of consecutive lines in one column, one space after the longest text that
+ * precedes them.
  */
 function align(
   lines: readonly TokenLine[],

@@ -149,8 +149,8 @@ function isWrapped(tokens: readonly FormatToken[]): boolean {
 }
 
 /**
- * Checks whether any line except the last ends outside all brackets. Once the quotes are removed, such a newline would
- * end the expression early.
+ * Checks whether an expression contains a line break outside brackets. If its surrounding `"${…}"` were removed, that
+ * line break would end the expression early.
  */
 function hasBareLineEnd(tokens: readonly FormatToken[]): boolean {
   let depth = 0;

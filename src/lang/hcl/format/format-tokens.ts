@@ -5,9 +5,12 @@ import { TokenKind } from "../scan/tokens.ts";
 export interface FormatToken {
   readonly kind: TokenKind;
   readonly text: string;
-  /** The source offset of the token. An inserted token uses the offset of an adjacent one. */
+  /**
+   * The offset of the token in the source text. A token that the formatter inserts reuses the offset of a neighbouring
+   * token.
+   */
   readonly start: number;
-  /** The number of spaces before the token. This is the only property that the layout changes. */
+  /** The number of spaces before the token. The formatter adjusts it to indent and align the code. */
   spaces: number;
 }
 
@@ -35,13 +38,15 @@ export function scanFormatTokens(text: string): FormatToken[] {
 }
 
 /**
- * Checks whether a token ends a line. Heredoc content never does, because the layout treats a heredoc as part of a
- * single line.
+ * Checks whether a token ends a line. Line breaks inside a heredoc do not count, because the formatter treats the whole
+ * heredoc as part of one line.
  */
 export const endsLine = ({ kind }: FormatToken): boolean =>
   kind === TokenKind.Newline || kind === TokenKind.LineComment;
 
-/** Returns 1 if a token opens a bracket or template sequence, -1 if it closes one, and 0 otherwise. */
+/**
+ * Returns 1 for an opening bracket, `${` or `%{`, -1 for the corresponding closing token, and 0 for any other token.
+ */
 export function bracketChange({ kind }: FormatToken): -1 | 0 | 1 {
   switch (kind) {
     case TokenKind.OpenBrace:

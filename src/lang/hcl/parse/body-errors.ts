@@ -1,4 +1,7 @@
-/** @module Reports syntax errors in bodies: between attributes and blocks, and in the headers and braces of blocks. */
+/**
+ * @module Reports syntax errors in the structure of an HCL file, such as a malformed block header, a missing brace or a
+ * duplicate attribute.
+ */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { quote } from "../print/quote.ts";
 import { TokenKind } from "../scan/tokens.ts";
@@ -188,12 +191,15 @@ export function failUnclosedBlock(
 }
 
 interface SyntaxFixSuggestion {
-  /** The source offset that the suggestion refers to. */
+  /** The offset in the source text where the closing brace is probably missing. */
   readonly at: number;
   readonly text: string;
 }
 
-/** Guesses where a missing `}` belongs: before the first item that is not indented deeper than the block header. */
+/**
+ * Uses indentation to guess where a missing `}` belongs. It picks the first attribute or nested block that is indented
+ * no further than the block header.
+ */
 function guessFromItems(
   p: Parser,
   opener: number,

@@ -1,6 +1,5 @@
 /**
- * @module Parses bodies, which consist of attributes and blocks.
- *
+ * @module Parses the attributes and blocks that make up an HCL file or the body of a block.
  * Source: HCL Native Syntax Specification, "Structural Elements".
  */
 
@@ -30,9 +29,9 @@ export function parseRootBody(p: Parser): HclBody {
 }
 
 /**
- * Creates a body node, and attaches the ranges inside it that were skipped because of syntax errors.
- *
- * @param before the number of skipped ranges that the parser had recorded before the body started
+ * Creates the syntax tree node for the body of a file or block. The node also lists the source ranges that were skipped
+ * because of syntax errors.
+ * @param before the length of `p.gaps` when parsing of this body began
  */
 function createBody(
   p: Parser,
@@ -75,8 +74,8 @@ function parseItems(p: Parser, closer: TokenKind, end: number): AttributeOrBlock
 }
 
 /**
- * Consumes the newline after an item. If other text follows an attribute instead, reports an error and marks the value
- * as invalid, because it may be incomplete.
+ * Consumes the newline after an attribute or block, and reports an error if other text follows instead. In that case,
+ * an attribute's value is marked as invalid, because it may be incomplete.
  */
 function endItem(p: Parser, item: AttributeOrBlock): AttributeOrBlock {
   if (p.failed || peek(p) === TokenKind.EndOfFile || accept(p, TokenKind.Newline)) return item;
@@ -84,16 +83,15 @@ function endItem(p: Parser, item: AttributeOrBlock): AttributeOrBlock {
   return item.kind === "attribute" ? { ...item, expression: invalidExpressionAt(item.expression) } : item;
 }
 
-/** Records the source from the token `first` up to the current position as a gap that could not be parsed. */
+/** Records that the source text from token `first` to the current position was skipped because of a syntax error. */
 function recordGap(p: Parser, first: number): void {
   const { file, tokens } = p;
   p.gaps.push({ file, start: tokens.starts[first]!, end: Math.max(p.lastEnd, tokens.starts[p.at]!) });
 }
 
 /**
- * Skips to the next line that could start an attribute or block. Other lines are assumed to belong to the invalid item.
- *
- * @returns whether the skipped text definitely contained no other item
+ * Recovers from a syntax error by skipping to the next line that could start an attribute or block.
+ * @returns true if it is certain that only the invalid attribute or block was skipped
  */
 function recover(p: Parser, first: number, closer: TokenKind, end: number): boolean {
   let isConfined = recoverInBody(p, first, end);
@@ -106,13 +104,19 @@ function recover(p: Parser, first: number, closer: TokenKind, end: number): bool
   }
 }
 
-/** Checks whether the next tokens are `"name" =` or `"name":`, which should be reported as a separate error. */
+/**
+ * Checks whether the next tokens are `"name" =` or `"name":`. Error recovery stops there, so that the wrongly quoted
+ * name is reported as well.
+ */
 function isQuotedName(p: Parser): boolean {
   const next = p.tokens.kinds[p.matchingBrackets[p.at]! + 1];
   return peek(p) === TokenKind.OpenQuote && (next === TokenKind.Assign || next === TokenKind.Colon);
 }
 
-/** Records an attribute by name. If the body already sets that name, reports a duplicate and returns false. */
+/**
+ * Adds an attribute to the map of attributes seen in the current block or file. Reports an error and returns false if
+ * it is a duplicate.
+ */
 function registerAttribute(p: Parser, attributes: Map<string, Attribute>, attribute: Attribute): boolean {
   const earlier = attributes.get(attribute.name);
   if (earlier === undefined) attributes.set(attribute.name, attribute);
@@ -164,7 +168,10 @@ function parseBlock(p: Parser, type: string, typeRange: Block["typeRange"]): Blo
   return { kind: "block", type, typeRange, labels, header, body, file, start, end: p.lastEnd };
 }
 
-/** Parses the items of a block, starting at its opening brace. The closing brace is not consumed. */
+/**
+ * Parses the attributes and nested blocks inside a block, starting at its opening brace. The closing brace is not
+ * consumed.
+ */
 function parseBlockItems(p: Parser, opener: number, type: string): AttributeOrBlock[] {
   const partner = p.matchingBrackets[opener]!;
   advance(p);

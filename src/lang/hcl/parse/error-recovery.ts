@@ -42,14 +42,12 @@ export function recoverInList(p: Parser, first: number, end: number, newlines: b
 }
 
 /**
- * Recovers from a syntax error by skipping the rest of the attribute or block.
- *
- * If an unclosed bracket hides its end, parsing resumes at the next line that looks like an attribute or block and is
- * not indented deeper.
- *
- * @param first the index of the item's first token
- * @param end the index of the token that closes the body, or of the file's last token if the body is unclosed
- * @returns whether the end of the item could be determined reliably
+ * Recovers from a syntax error by skipping the rest of the current attribute or block.
+ * If it contains an unclosed bracket, parsing resumes at the next line that looks like an attribute or block and has
+ * the same or less indentation.
+ * @param first the index of the first token of the attribute or block
+ * @param end the index of the enclosing block's closing brace, or of the file's last token if there is no such brace
+ * @returns whether the end of the attribute or block was found reliably
  */
 export function recoverInBody(p: Parser, first: number, end: number): boolean {
   p.failed = false;
@@ -137,8 +135,8 @@ export function failInBrackets(
 }
 
 /**
- * Parses an expression inside brackets. At the end of the file, reports the bracket as unclosed rather than the
- * expression as missing.
+ * Parses an expression inside brackets. If the file ends here, it reports "unclosed bracket", which is more helpful
+ * than "missing expression".
  */
 export function parseInBrackets(p: Parser, opener: number, parseExpression: ExpressionParser): Expression {
   if (peek(p) !== TokenKind.EndOfFile) return parseExpression(p);

@@ -1,4 +1,4 @@
-/** @module Parses block labels, which are identifiers or quoted strings without template sequences. */
+/** @module Parses block labels. A label is an identifier or a quoted string that does not contain `${…}` or `%{…}`. */
 
 import { TokenKind } from "../scan/tokens.ts";
 import type { BlockLabel } from "../syntax-tree.ts";

@@ -14,14 +14,16 @@ export interface Comment extends SourceRange {
 }
 
 /**
- * Parses a configuration file. If the file has errors, the body contains only the parts that could be parsed and must
- * not be used to make changes.
- *
+ * Parses a configuration file. If the file has syntax errors, the result is incomplete and must not be used for a plan
+ * or apply.
  * @returns the body, the diagnostics and the comments, each in source order
  */
 export function parseFile(file: SourceFile): {
   readonly body: HclBody;
-  /** Whether errors left the block structure ambiguous, so that items may have been assigned to the wrong block. */
+  /**
+   * Whether syntax errors, such as a missing brace, may have caused attributes or blocks to be parsed as part of the
+   * wrong block.
+   */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
   readonly comments: readonly Comment[];
@@ -66,8 +68,8 @@ export function parseTemplate(file: SourceFile): {
 }
 
 /**
- * Checks whether the file has an unmatched brace, heredoc or block comment. Other unclosed brackets affect only the
- * item that contains them.
+ * Checks whether the file has an unmatched brace, an unclosed heredoc or an unclosed block comment. Parentheses and
+ * square brackets are ignored, because leaving them open affects only a single attribute.
  */
 function hasUnmatchedDelimiter({ matchingBrackets: partners, tokens: { kinds, count } }: Parser): boolean {
   for (let at = 0; at < count; at++) {

@@ -15,8 +15,8 @@ import { TokenKind, type Tokens } from "../scan/tokens.ts";
 import type { Expression, KeywordLiteral } from "../syntax-tree.ts";
 
 /**
- * The maximum nesting depth of blocks and expressions, including chains of operators. It is half of the depth that fits
- * on the default stack.
+ * The maximum nesting depth of blocks and expressions. Each operator in `a + b + c` counts as a level. The limit is
+ * half the depth at which Node's default call stack would overflow.
  */
 const maximumDepth = 500;
 
@@ -33,8 +33,8 @@ export interface Parser {
   /** The source offset at which the last consumed token ends. */
   lastEnd: number;
   /**
-   * Whether newlines are significant. They are significant directly inside bodies and objects, but not inside other
-   * brackets.
+   * Whether the parser currently treats newlines as separators. It does so in blocks and object literals, but not
+   * inside parentheses or square brackets.
    */
   newlines: boolean;
   /** Whether the parser has hit an error from which it has not yet recovered. See {@link fail}. */
@@ -43,17 +43,18 @@ export interface Parser {
   stopped: boolean;
   /** The nesting depth at the current position. */
   depth: number;
-  /** The ranges of body text that could not be parsed, in source order. */
+  /** The source ranges that were skipped because of syntax errors, in source order. */
   readonly gaps: SourceRange[];
   /**
-   * The tree height of the most recently parsed expression. It is limited so that recursive traversals cannot overflow
-   * the stack.
+   * The height of the syntax tree of the last parsed expression. The parser limits it so that recursing over the tree
+   * cannot overflow the stack.
    */
   height: number;
 }
 
 /**
- * The function that parses an expression. It is passed to the parsers of constructs that contain nested expressions.
+ * A function that parses one expression. It is passed as a callback to the code that parses lists, objects and
+ * templates, which contain nested expressions.
  */
 export type ExpressionParser = (p: Parser) => Expression;
 
@@ -144,8 +145,8 @@ export function reportSyntaxError(
 }
 
 /**
- * Reports a syntax error at the next token, or at the last character if the line has ended. A token that is never valid
- * in HCL gets a more specific message instead.
+ * Reports a syntax error at the next token, or at the end of the line if no token is left on it. If the token is never
+ * valid in HCL, such as a single quote, a more specific message replaces the given one.
  */
 export function failHere(p: Parser, code: string, summary: string, detail: string): void {
   if (p.failed) return;
@@ -184,10 +185,7 @@ export function recordHeight(p: Parser, childHeight: number, start: number): voi
   if (p.height > maximumDepth) failTooDeep(p, start, p.lastEnd);
 }
 
-/**
- * Reports that the depth limit was exceeded and skips to the end of the file, because the rest would be parsed at the
- * wrong level.
- */
+/** Reports that the code is nested too deeply, and skips the rest of the file to avoid misleading follow-up errors. */
 function failTooDeep(p: Parser, start: number, end: number): void {
   if (p.failed) return;
   fail(

@@ -37,7 +37,7 @@ export function removeCommonIndentation(pieces: TemplatePiece[]): void {
 
 const asciiOnly = /^[\0-\x7f]*$/;
 
-// CRLF counts as one character, so `length` is accurate only for ASCII text without carriage returns.
+// CRLF counts as one character, so use `length` as a shortcut only for ASCII text without carriage returns.
 const measureText = (text: string): number =>
   asciiOnly.test(text) && !text.includes("\r") ? text.length : countCharacters(text);
 

@@ -19,10 +19,9 @@ import {
 import type { TemplateDirective } from "./template-tree.ts";
 
 /**
- * Parses the template sequence that starts at the next token, including its closing brace. Returns undefined for an
- * unknown directive.
- *
- * @param closer the kind of token that ends the enclosing template
+ * Parses the `${…}` interpolation or `%{…}` directive that starts at the next token, including its closing brace.
+ * Returns undefined for an unknown directive.
+ * @param closer the type of token that ends the enclosing template, such as a closing quote
  */
 export function parseSequence(
   p: Parser,
@@ -49,8 +48,8 @@ export function parseSequence(
 }
 
 /**
- * Consumes the closing brace of a sequence, after reporting and skipping any unexpected text. Returns whether the brace
- * has a `~` marker.
+ * Consumes the closing brace of a `${…}` or `%{…}`. Unexpected text before the brace is reported and skipped. Returns
+ * true if the brace is written as `~}`, which strips whitespace.
  */
 function closeSequence(p: Parser, opener: number, templateCloser: TokenKind): boolean {
   const kind = p.failed ? undefined : peek(p);
@@ -88,7 +87,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: TokenKind): bo
   return strip;
 }
 
-/** A directive without its source range and strip markers. */
+/** A `%{…}` template directive without its source location and its `~` whitespace markers. */
 type DirectiveContent = TemplateDirective extends infer D
   ? D extends TemplateDirective
     ? Omit<D, "strip" | keyof SourceRange>

@@ -1,4 +1,7 @@
-/** @module Builds the tree of a template's nested directives from a flat list of pieces. */
+/**
+ * @module Builds the syntax tree of a template by matching each `%{ if }` and `%{ for }` with its `%{ endif }` or
+ * `%{ endfor }`.
+ */
 
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type {
@@ -12,7 +15,9 @@ import type {
 } from "../syntax-tree.ts";
 import { checkDepth, describeLine, fail, type Parser } from "./parser.ts";
 
-/** An element of a template before its directives are nested. */
+/**
+ * A piece of literal text, an interpolation or a single `%{…}` directive, before the template is assembled into a tree.
+ */
 export type TemplatePiece = TemplateLiteral | TemplateInterpolation | TemplateDirective;
 
 /** A single `%{ … }` sequence: `if`, `else`, `endif`, `for` or `endfor`. */
@@ -29,18 +34,21 @@ export type TemplateDirective = SourceRange & { readonly strip: TemplateStripMar
 
 type OpeningDirective = TemplateDirective & { kind: "if" | "for" };
 
-/** An `if` or `for` directive whose end has not been reached yet. */
+/** An `if` or `for` template directive whose `endif` or `endfor` has not been parsed yet. */
 interface UnclosedDirective {
   readonly opening: OpeningDirective;
-  /** The parts collected so far for the current branch. */
+  /**
+   * The text, interpolations and nested directives parsed so far in the current `if` branch, `else` branch or loop
+   * body.
+   */
   parts: TemplatePart[];
   then: TemplatePart[] | undefined;
   elseStrip: TemplateStripMarkers | undefined;
 }
 
 /**
- * Nests a flat list of pieces into template parts. If directives are mismatched, reports an error and returns the parts
- * built so far.
+ * Builds a template's syntax tree from a flat list of text, interpolations and directives. If the directives do not
+ * match, such as an `if` without `endif`, it reports an error and returns a partial tree.
  */
 export function buildTemplate(p: Parser, pieces: readonly TemplatePiece[], opener: number): TemplatePart[] {
   const root: TemplatePart[] = [];

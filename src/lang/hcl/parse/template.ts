@@ -46,8 +46,8 @@ export function parseTemplate(p: Parser, parseExpression: ExpressionParser): Tem
 const introducerPattern = new RegExp(String.raw`^<<-?(["']?)(${identifierPattern})\1(.*)`, "su");
 
 /**
- * Extracts the marker from the opening line of a heredoc. Reports quotes around the marker and text after it, which the
- * scanner tolerates.
+ * Extracts the marker, such as `EOT`, from the opening line of a heredoc. Reports an error if the marker is quoted or
+ * followed by other text.
  */
 function readMarker(p: Parser, introducer: string, start: number): string {
   const [, quotes = "", marker = "", rest = ""] = introducerPattern.exec(introducer) ?? [];
@@ -146,18 +146,15 @@ function parseText(
   }
 }
 
-/**
- * Strips trailing whitespace from the literal before a `${~` or `%{~`. This affects at most one line, because HCL's
- * scanner splits text at newlines.
- */
+/** Strips trailing whitespace from the text before a `${~` or `%{~`. As in HCL, at most one line is affected. */
 function stripLast(pieces: TemplatePiece[]): void {
   const last = pieces[pieces.length - 1];
   if (last?.kind === "literal") pieces[pieces.length - 1] = { ...last, value: trimEnd(last.value) };
 }
 
 /**
- * Merges adjacent literals. This must run after strip markers and indentation have been applied to the individual
- * literals.
+ * Merges adjacent pieces of literal text in a template. Call it only after `~` whitespace stripping and heredoc
+ * indentation have been processed, because both work on the separate pieces.
  */
 function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
   const melded: TemplatePiece[] = [];
@@ -179,8 +176,8 @@ function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
 }
 
 /**
- * Removes empty literals from a template. One is kept next to a lone interpolation, so that `" ${~ x}"` still evaluates
- * to a string rather than to `x` itself.
+ * Removes empty pieces of literal text from a template. If only a single interpolation would remain, one empty piece is
+ * kept, so that `" ${~ x}"` still converts `x` to a string.
  */
 function withoutEmpty(pieces: readonly TemplatePiece[]): readonly TemplatePiece[] {
   const isEmpty = (piece: TemplatePiece): boolean => piece.kind === "literal" && piece.value === "";

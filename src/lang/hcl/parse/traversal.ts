@@ -1,6 +1,6 @@
 /**
- * @module Parses the accesses that can follow an operand: `.name`, `.0`, `[key]`, `.*` and `[*]`.
- *
+ * @module Parses the attribute, index and splat operators that can follow an expression: `.name`, `.0`, `[key]`, `.*`
+ * and `[*]`.
  * Source: HCL Native Syntax Specification, "Index Operator", "Attribute Access Operator" and "Splat Operators".
  */
 

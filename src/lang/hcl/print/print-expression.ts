@@ -25,8 +25,8 @@ import { quote } from "./quote.ts";
 const maximumWidth = 100;
 
 /**
- * The precedence of the non-binary operators. An expression is parenthesised if its precedence is lower than its
- * context requires.
+ * The precedence of conditional, unary and postfix operators. Higher values bind more tightly. The printer uses them to
+ * decide where parentheses are needed.
  */
 const precedence = { conditional: 0, unary: 7, postfix: 8 } as const;
 
@@ -103,8 +103,8 @@ export function print(expression: Expression): PrintedFragment {
 }
 
 /**
- * Prints the value of an attribute or object item, where newlines are significant. An object is printed with one item
- * per line.
+ * Prints the right-hand side of `name = value`, adding parentheses if a line break would otherwise end the value early.
+ * An object is printed with one attribute per line.
  */
 export function printValue(expression: Expression): PrintedFragment {
   const printed = expression.kind === "object" ? printObject(expression, true) : print(expression);
@@ -117,10 +117,9 @@ const printOperand = (expression: Expression, minimumPrecedence: number): Printe
   getPrecedence(expression) < minimumPrecedence ? parenthesize(print(expression)) : print(expression);
 
 /**
- * Prints the operand of an attribute, index or splat access, with parentheses if they are needed.
- *
- * @param byDot whether the access starts with a dot, which a preceding number or attribute splat would absorb. A full
- *   splat absorbs any access.
+ * Prints the expression to the left of `.name`, `[key]` or a splat operator, in parentheses if needed. For example,
+ * `(a[*].b)[0]` would change its meaning without them.
+ * @param byDot whether the operator starts with a dot, which would be parsed as part of a preceding `.*` splat
  */
 function printSource(source: Expression, byDot: boolean): PrintedFragment {
   const absorbs = source.kind === "splat" && (source.form === "full" || byDot);
@@ -132,8 +131,8 @@ function printSource(source: Expression, byDot: boolean): PrintedFragment {
 }
 
 /**
- * Prints an attribute access. A name that is not an identifier, which occurs only in generated trees, is printed as an
- * index.
+ * Prints an attribute access as `object.name`. If the name is not a valid identifier, which happens only in generated
+ * code, it prints `object["name"]` instead.
  */
 const printAttribute = (object: Expression, name: string): PrintedFragment =>
   isIdentifier(name)
@@ -141,8 +140,7 @@ const printAttribute = (object: Expression, name: string): PrintedFragment =>
     : concatenate(printSource(object, false), `[${quote(name)}]`);
 
 function printIndex(collection: Expression, key: Expression, legacy: boolean): PrintedFragment {
-  // Use brackets for the second of two legacy indexes, because the `0.1` in `a.0.1` would be scanned as a decimal
-  // number.
+  // Print `a.0[1]` rather than `a.0.1`, because `0.1` would be parsed as a decimal number.
   const byDot = legacy && key.kind === "number" && !(collection.kind === "index" && collection.legacy);
   const source = printSource(collection, byDot);
   return byDot ? concatenate(source, ".", print(key)) : concatenate(source, enclose("[", [print(key)], "]"));
@@ -210,7 +208,10 @@ function printObject({ items }: ObjectExpression, multiline: boolean): PrintedFr
   return enclose("{ ", separate(printed, ", "), " }");
 }
 
-/** Prints an object key. A name is quoted if it is not an identifier, is `null`, or is `for` in the first position. */
+/**
+ * Prints an object key. It is quoted if it is not a valid identifier or could be mistaken for a keyword (`null`, or
+ * `for` as the first key).
+ */
 function printKey({ key }: ObjectItem, index: number): PrintedFragment {
   if (key.kind === "variable") {
     const isBare = isIdentifier(key.name) && key.name !== "null" && !(key.name === "for" && index === 0);

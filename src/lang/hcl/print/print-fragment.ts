@@ -28,8 +28,8 @@ export const concatenate = (...pieces: readonly (PrintedFragment | string)[]): P
   joinFragments(pieces);
 
 /**
- * Concatenates an array of fragments and strings. It accepts an array because a template can have more parts than
- * JavaScript allows as call arguments.
+ * Concatenates pieces of printed HCL. It takes an array because a large template could exceed JavaScript's limit on the
+ * number of function arguments.
  */
 export function joinFragments(pieces: readonly (PrintedFragment | string)[]): PrintedFragment {
   let text = "";
@@ -46,7 +46,10 @@ export function joinFragments(pieces: readonly (PrintedFragment | string)[]): Pr
   return { text, endsInHeredoc, needsParentheses };
 }
 
-/** Encloses content in brackets or quotes, inside which a newline cannot end the attribute. */
+/**
+ * Wraps printed HCL in brackets or quotes. The result never needs extra parentheses, because a newline inside it cannot
+ * end the attribute.
+ */
 export const enclose = (
   open: string,
   content: readonly (PrintedFragment | string)[],

@@ -11,7 +11,9 @@ import { escapeQuoted } from "./quote.ts";
 
 type ExpressionPrinter = (expression: Expression) => PrintedFragment;
 
-/** An element of a template whose directives have been flattened. */
+/**
+ * A piece of literal text, or a single `${…}` or `%{…}` sequence, in a template that has been flattened for printing.
+ */
 type FlatTemplatePart =
   | { readonly kind: "text"; readonly value: string }
   | {
@@ -104,7 +106,7 @@ const printSequence = (
   { left, right }: TemplateStripMarkers,
 ): PrintedFragment => enclose(`${sign}{${left ? "~ " : ""}`, [content], `${right ? " ~" : ""}}`);
 
-/** Prints a template as a heredoc. Returns undefined if parsing the result would not reproduce the template's parts. */
+/** Prints a template as a heredoc. Returns undefined if the heredoc would not parse back to the same template. */
 function printHeredoc(
   template: TemplateExpression,
   { marker, indented }: NonNullable<TemplateExpression["heredoc"]>,
@@ -124,10 +126,10 @@ function printHeredoc(
 }
 
 /**
- * Escapes literal text for a heredoc, and pads it so that adjacent `~` markers do not remove its whitespace.
- *
- * A marker strips only one line, so a newline protects leading whitespace. A space is appended to protect trailing
- * whitespace, or to keep a trailing `$` from forming the escape `$${`.
+ * Escapes literal text for a heredoc, and adds padding for adjacent `~` markers to strip, so that the text keeps its
+ * own whitespace.
+ * The padding is a newline before the text or a space after it. The space also stops a trailing `$` from merging with
+ * `${` into the escape `$${`.
  */
 function heredocText(
   value: string,

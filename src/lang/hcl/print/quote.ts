@@ -9,8 +9,8 @@ const simpleEscapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * Matches the characters that must be escaped: quotes, backslashes, the start of a template sequence, and non-printable
- * characters.
+ * Matches the characters that must be escaped in an HCL string: quotes, backslashes, the first character of `${` or
+ * `%{`, and non-printable characters.
  */
 const needsEscape = /[\n\r\t"\\]|[$%](?=\{)|(?! )[^\p{L}\p{M}\p{N}\p{P}\p{S}]/gu;
 

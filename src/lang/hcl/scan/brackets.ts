@@ -6,7 +6,7 @@
  */
 import { TokenKind, type Tokens } from "./tokens.ts";
 
-/** The kind of closing token for each kind of opening token. The value is 0 for all other kinds. */
+/** Maps each opening token, such as `{` or `(`, to its closing token. All other tokens map to 0. */
 export const closingKinds = new Uint8Array(64);
 closingKinds[TokenKind.OpenBrace] = TokenKind.CloseBrace;
 closingKinds[TokenKind.OpenBracket] = TokenKind.CloseBracket;
@@ -27,7 +27,7 @@ for (const closer of closingKinds) if (closer !== 0) isCloser[closer] = 1;
 export function matchBrackets({ kinds, count }: Tokens): Int32Array {
   const partners = new Int32Array(count).fill(-1);
   const open: number[] = [];
-  /** The number of open brackets for each closing kind. It avoids searching the stack for a stray closing bracket. */
+  /** Counts the open brackets of each type, so that a stray closing bracket is detected without searching the stack. */
   const openCounts = new Int32Array(64);
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;

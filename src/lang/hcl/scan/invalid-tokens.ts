@@ -93,7 +93,10 @@ const characterErrors: Readonly<Record<string, InvalidTokenError>> = {
 };
 const heredocIntroducer = new RegExp(`<<-?${identifierPattern}`, "uy");
 
-/** Returns the specific error for the token at index `at` if it is invalid in any context, and undefined otherwise. */
+/**
+ * Returns a tailored error if the token at index `at` is never valid in HCL, such as a single quote or a semicolon.
+ * Otherwise, returns undefined.
+ */
 export function explainInvalidToken(
   { kinds, starts, ends }: Tokens,
   at: number,

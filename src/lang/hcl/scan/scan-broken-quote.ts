@@ -15,8 +15,8 @@ const looksLikeCode = new RegExp(
 /** The maximum number of lines that are searched for the closing quote. */
 const maximumLines = 200;
 /**
- * The maximum number of characters that are inspected per line, so that a very long line is not rescanned for each
- * preceding quote.
+ * The maximum number of characters per line to search for a closing quote. The limit keeps very long lines from slowing
+ * down the scanner.
  */
 const maximumLength = 4096;
 

@@ -1,6 +1,6 @@
 /**
- * @module Scans the tokens of configuration code, including the expressions inside template sequences.
- *
+ * @module Splits HCL code into tokens, including the expressions inside `${…}` and `%{…}`. Literal string content is
+ * handled in `scan-text.ts`.
  * Source: HCL Native Syntax Specification, "Lexical Elements".
  */
 import { identifierPattern } from "../../../values/lexical-rules.ts";
@@ -13,7 +13,10 @@ import { TokenKind } from "./tokens.ts";
  * value 0.
  */
 const singleCharacterKinds = new Uint8Array(128);
-/** The second character code and the token kind of each two-character operator, indexed by its first character code. */
+/**
+ * A lookup table for two-character operators such as `<=`. It maps the first character's code to the second character's
+ * code and the token type.
+ */
 const twoCharacterOperators: (readonly [second: number, kind: TokenKind] | undefined)[] = Array.from({
   length: 128,
 });
@@ -154,8 +157,8 @@ function identifierLength(text: string, start: number): number {
 }
 
 /**
- * Returns the length of the number token at `start`, excluding any trailing dot. Digits, dots and exponents may occur
- * in any order, so `1.2.3` becomes one token that the parser rejects.
+ * Returns the length of the number at `start`, excluding any trailing dot. A malformed number such as `1.2.3` is
+ * deliberately read as one token, so that the parser can report it as an invalid number.
  */
 function numberLength(text: string, start: number): number {
   let at = start;

@@ -10,8 +10,8 @@ import { charCodes, emit, type HeredocNestingLevel, pop, push, type Scanner } fr
 import { TokenKind } from "./tokens.ts";
 
 /**
- * Scans the token that starts with `$` or `%`. It is the start of a sequence, an escaped sequence or a literal
- * character.
+ * Scans a `$` or `%` in template text. It can start an interpolation or directive (`${`, `%{`), start an escape (`$${`,
+ * `%%{`), or be a literal character.
  */
 function scanMarkerCharacter(s: Scanner, char: number, textKind: TokenKind): void {
   const { text, at } = s;
@@ -120,7 +120,7 @@ export function scanHeredoc(s: Scanner, level: HeredocNestingLevel): void {
   emit(s, TokenKind.PlainText, end + lineEnd - s.at);
 }
 
-/** Returns the offset of the next line break, `$` or `%`, or the length of the text if it contains no more of them. */
+/** Returns the offset of the next line break, `$` or `%`. If none is found, returns the length of the text. */
 function plainTextEnd(text: string, start: number): number {
   let end = start;
   for (; end < text.length; end++) {
@@ -142,9 +142,8 @@ function isMarker(text: string, start: number, end: number, marker: string): boo
 }
 
 /**
- * Scans the next token of a template file. After a carriage return without a line feed, HCL treats the rest of the file
- * as literal text, including any sequences. This function does the same, so that all engines render a template
- * identically.
+ * Scans the next token of a template file. HCL treats everything after a carriage return without a line feed as literal
+ * text, even `${…}`. This function copies that quirk, so that templates render exactly as in OpenTofu.
  */
 export function scanTemplate(s: Scanner): void {
   const { text } = s;

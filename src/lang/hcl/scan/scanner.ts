@@ -1,6 +1,6 @@
 /**
- * @module Defines the scanner state, which consists of the position in the source and a stack of nested template and
- * code levels.
+ * @module Defines the state of the HCL scanner: its position in the source, and a stack that tracks how strings and
+ * `${…}` expressions are nested.
  */
 import { TokenBuffer, type TokenKind } from "./tokens.ts";
 
@@ -10,7 +10,10 @@ import { TokenBuffer, type TokenKind } from "./tokens.ts";
  */
 export type ScanMode = "configuration" | "template";
 
-/** A nesting level that contains code: either the top level of a configuration or the inside of a template sequence. */
+/**
+ * The scanner's state while it reads code rather than string content, either at the top level of a file or inside
+ * `${…}` or `%{…}`.
+ */
 export interface CodeNestingLevel {
   readonly kind: "code";
   readonly sequence: boolean;
@@ -25,7 +28,10 @@ export interface HeredocNestingLevel {
   lineStart: boolean;
 }
 
-/** One level in the nesting of templates and code. */
+/**
+ * An entry on the scanner's stack. It records whether the scanner is inside code, a heredoc, a quoted string or a
+ * template file.
+ */
 export type ScannerNestingLevel =
   | CodeNestingLevel
   | HeredocNestingLevel
@@ -36,7 +42,9 @@ export interface Scanner {
   readonly text: string;
   readonly buffer: TokenBuffer;
   readonly levels: ScannerNestingLevel[];
-  /** The innermost level, which is the last element of `levels`. */
+  /**
+   * The context that is currently being scanned, such as code or a quoted string. It is the top of the `levels` stack.
+   */
   level: ScannerNestingLevel;
   at: number;
 }

@@ -7,7 +7,7 @@ export const TokenKind = {
   Newline: 1,
   /** A `#` or `//` comment, including its line ending. */
   LineComment: 2,
-  /** A block comment, or a line comment that ends at the end of the file. */
+  /** A block comment, or a `#` or `//` comment on the last line of a file that has no final newline. */
   Comment: 3,
   Identifier: 4,
   Number: 5,
@@ -58,7 +58,8 @@ export const TokenKind = {
   /** A character that is not allowed at its position. */
   Invalid: 43,
   /**
-   * A line break inside a quoted string. The token is empty if the scanner assumes that the closing quote is missing.
+   * A line break inside a quoted string, which is a syntax error. The token has zero length if the scanner guesses that
+   * the closing quote was forgotten.
    */
   BrokenLine: 44,
   /** An unterminated block comment, which extends to the end of the file. */
