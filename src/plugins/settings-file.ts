@@ -16,8 +16,8 @@ export const settingsFile = "conn3x.json";
 
 export interface PluginSettings {
   /**
-   * The JavaScript plug-ins, which export `kinds`. Each entry is a package name or a path that starts with `./` or
-   * `../`.
+   * The JavaScript plug-ins that provide additional resource types. Each entry is a package name or a path that starts
+   * with `./` or `../`.
    */
   readonly plugins: readonly string[];
   /** The settings of executable plug-ins, keyed by a name such as `conn3x-resource-motd`. */
@@ -26,7 +26,8 @@ export interface PluginSettings {
 
 export interface ExecutablePluginSettings {
   /**
-   * The allowlist of environment variables for the plug-in. A variable is passed only if the plug-in also declares it.
+   * The environment variables that the user allows the plug-in to receive. A variable is only passed if the plug-in
+   * also requests it.
    */
   readonly environment?: readonly string[];
   /** The timeout for startup and for each call, in seconds. */

@@ -18,7 +18,7 @@ export interface Handshake {
   /** The version of the plug-in itself, as opposed to the protocol version. */
   readonly version: string;
   readonly address: PluginListenAddress;
-  /** The sorted names of the environment variables that the plug-in declares. */
+  /** The names of the environment variables that the plug-in needs, in sorted order. */
   readonly variables: readonly string[];
 }
 

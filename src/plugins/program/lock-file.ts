@@ -16,7 +16,7 @@ export interface PluginLockEntry {
   readonly version: string;
   /** The checksums of the executable, keyed by platform. */
   readonly checksums: Readonly<Record<string, string>>;
-  /** The names of the environment variables that the plug-in declares. It is omitted if the list is empty. */
+  /** The names of the environment variables that the plug-in needs. The field is omitted if the list is empty. */
   readonly environment?: readonly string[];
 }
 

@@ -44,8 +44,8 @@ export async function resolvePinnedProgram(
 }
 
 /**
- * Updates the lock file to contain exactly the named plug-ins. New and upgraded plug-ins are started to read their
- * version and declared variables.
+ * Updates the lock file so that it lists exactly the given plug-ins. New and upgraded plug-ins are started briefly to
+ * find out their version and the environment variables that they need.
  *
  * @param upgrade whether to accept an executable that differs from its lock file entry
  * @throws PluginError if a plug-in cannot be pinned, in which case the lock file is unchanged

@@ -22,7 +22,7 @@ export interface PluginProcess {
   readonly pid: number;
   readonly manifest: PluginManifest;
   /**
-   * Calls a gRPC method. Calls may overlap, and the timeout of each starts when it is sent.
+   * Calls a gRPC method of the plug-in. Calls can run concurrently, and each call has its own timeout.
    *
    * @throws PluginError if the call fails
    */
@@ -32,7 +32,7 @@ export interface PluginProcess {
   ): Promise<MessageShape<Response>>;
   /** Calls a gRPC method with an encoded request and returns the encoded response. */
   send(path: string, request: Uint8Array): Promise<Uint8Array>;
-  /** Stops the plug-in. A running plug-in keeps the event loop alive. */
+  /** Stops the plug-in process. Node.js does not exit while the plug-in is still running. */
   close(): Promise<void>;
 }
 
@@ -93,8 +93,8 @@ export async function startPluginWithCertificate(
 }
 
 /**
- * Starts a plug-in, reads its manifest and stops it again. The plug-in receives none of the user's environment
- * variables except PATH.
+ * Starts a plug-in just long enough to read its version and the names of the environment variables that it needs. PATH
+ * is the only variable that is passed from the user's environment.
  *
  * @throws PluginError if the plug-in fails to start
  */

@@ -17,16 +17,19 @@ import { PluginError, pluginError } from "./plugin-error.ts";
 /** The bundled source code of `thread.ts`. It is embedded as a string because the provider must be a single file. */
 declare const pluginThreadSource: string;
 
-/** The data that the worker thread starts with. */
+/** The data that is passed to a plug-in's worker thread at startup. */
 export interface PluginWorkerData {
   readonly launch: LaunchOptions;
   readonly certificate: PemCertificate;
   /**
-   * The message port to the calling thread. The worker sends one {@link PluginWorkerReply} with the process ID, and then one for
-   * each {@link PluginWorkerRequest}. Closing the port stops the plug-in.
+   * The message port to the calling thread. The worker first sends the plug-in's process ID, and then one
+   * {@link PluginWorkerReply} per request. Closing the port stops the plug-in.
    */
   readonly port: MessagePort;
-  /** A counter of completed calls, stored in shared memory. */
+  /**
+   * The number of completed plug-in calls. It is kept in shared memory so that the calling thread can block until it
+   * changes.
+   */
   readonly completedCalls: Int32Array;
 }
 
@@ -43,8 +46,7 @@ export interface SynchronousPluginClient {
   readonly pid: number;
   readonly send: GrpcRequestSender;
   /**
-   * Stops the plug-in. Calling this method is optional: a running plug-in does not keep Conn3x alive, and is stopped
-   * when Conn3x exits.
+   * Stops the plug-in. Calling this method is optional, because the plug-in is stopped automatically when Conn3x exits.
    */
   close(): Promise<void>;
 }
@@ -75,7 +77,7 @@ export async function startBlockingPlugin(launch: LaunchOptions): Promise<Synchr
   worker.unref();
   const exited = once(worker, "exit").catch(() => undefined);
   let abandoned: PluginError | undefined;
-  // Do not call `worker.terminate()`. Only the worker can reap its child processes, so they would remain as zombies.
+  // Avoid `worker.terminate()`, which would leave zombie processes. Only the worker thread can reap its own children.
   const close = async (): Promise<void> => {
     abandoned ??= pluginError(
       launch.name,

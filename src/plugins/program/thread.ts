@@ -1,5 +1,6 @@
 /**
- * @module The worker thread that runs one plug-in for `blocking-plugin.ts`. `scripts/bundle.mjs` bundles it separately.
+ * @module The entry point of the worker thread that runs a plug-in for `synchronous-plugin-client.ts`.
+ * `scripts/bundle.mjs` builds this file as a separate bundle.
  */
 import { workerData } from "node:worker_threads";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -32,7 +33,7 @@ port.once("close", async () => {
   process.exit();
 });
 port.on("message", async ({ path, request }: PluginWorkerRequest) => {
-  // Copy the bytes, because posting a view would clone its entire underlying buffer.
+  // Copy the response into a new array. Otherwise `postMessage` would clone the entire underlying buffer.
   await reply(started.then(async ({ send }) => new Uint8Array(await send(path, request))));
   Atomics.add(completedCalls, 0, 1);
   Atomics.notify(completedCalls, 0);

@@ -6,8 +6,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Checks whether a group belongs to one user only. Its GID must equal the UID, or it must have the user's name and no
- * other members. `c3x_is_own_group` applies the same rule on hosts.
+ * Checks whether a group is a user's private group. This is the case if the GID equals the UID, or if the group is
+ * named after the user and has no other members. The shell function `c3x_is_own_group` performs the same check on
+ * managed hosts.
  *
  * @param etc the directory that contains the passwd(5) and group(5) files
  */

@@ -1,6 +1,6 @@
 /**
- * @module Adapts a `conn3x-resource-NAME` executable to the `Kind` interface, which defines a resource type. Each hook
- * makes a gRPC call to the plug-in.
+ * @module Wraps a plug-in executable (`conn3x-resource-NAME`) as a resource type. Each lifecycle hook of the resource
+ * type makes a gRPC call to the plug-in.
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { GrpcRequestSender } from "../program/grpc-method-call.ts";

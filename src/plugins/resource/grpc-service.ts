@@ -5,7 +5,10 @@
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Resource } from "./resource.generated.ts";
 
-/** A value encoded as JSON. JSON Pointers mark the parts that are unknown until apply. */
+/**
+ * A JSON-encoded value that is sent to a plug-in. `unknown` lists JSON Pointers to the parts that are not known until
+ * apply.
+ */
 export type WireValue = {
   readonly json: string;
   readonly unknown: string[];

@@ -27,7 +27,10 @@ export interface KindDeclaration {
   readonly schema: ResourceSchema;
   readonly ownAttributes: DeclaredAttributes;
   readonly id: InstanceIdBuilder;
-  /** The names of the attributes that are passed to the Query and Parse methods. */
+  /**
+   * The names of the attributes that the plug-in needs to read a resource from the host. They are passed to its Query
+   * and Parse methods.
+   */
   readonly queried: readonly string[];
   readonly exclusive?: (object: PlainObject) => string;
   readonly has: (method: OptionalPluginMethod) => boolean;

@@ -1,5 +1,6 @@
 /**
- * @module Derives the kind name from a plug-in's name. For example, `conn3x-resource-motd` provides the kind `motd`.
+ * @module Derives the name of a resource type from the name of its plug-in. For example, `conn3x-resource-motd`
+ * provides `motd`.
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { documentedKinds } from "../../resources/index.ts";

@@ -1,4 +1,7 @@
-/** @module Implements the `operate` and `remove` hooks by calling a resource plug-in's Operate and Remove methods. */
+/**
+ * @module Calls a resource plug-in's Operate and Remove methods, which return the scripts and file writes that create,
+ * update or delete a resource on the host.
+ */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
@@ -37,8 +40,8 @@ export function createOperationHooks(
         return call(service.operate, request, decodeOperations);
       } catch (error) {
         if (!(error instanceof PluginReportedError)) throw error;
-        // Defer the error to the apply instead of failing the plan. The plan also calls Operate, but the cause of the
-        // error may be gone by the apply, for example because an earlier step removes a conflicting resource.
+        // Report the error during apply instead of failing the plan. Operate is also called during planning, but an
+        // earlier step may still fix the problem, for example by removing a conflicting resource.
         const { code, summary, detail } = error.diagnostic;
         return [
           { do: "refuse", code, summary, detail: `${detail}\n\nThis step made no changes to the host.` },
@@ -98,7 +101,8 @@ function decodeScript({ script, purpose, timeout }: WireScript) {
     throw new InvalidResponseError("contains an operation without a script or a purpose");
   if (timeout > secondsPerWeek)
     throw new InvalidResponseError("contains a timeout that is longer than one week");
-  // Log only the purpose, because the script may contain an encoded secret that masking would not recognize.
+  // Log a description instead of the script itself. The script may contain an encoded secret, which log masking would
+  // miss.
   const written = `(plug-in script: ${sanitizeLine(purpose)})`;
   return {
     script: requireShellSafe(script),

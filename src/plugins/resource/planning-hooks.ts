@@ -83,7 +83,8 @@ function amendPlan(ownAttributes: DeclaredAttributes, diff: ResourceDiff, respon
   const computed = parseAttributes(response.computedJson, ownAttributes, "computed");
   for (const name of [...Object.keys(computed), ...response.unknown]) {
     const { optional } = requireAttribute(ownAttributes, name, "computed");
-    // If drift in an attribute is ignored, the value on the host is kept. The plug-in cannot plan a different one.
+    // Skip attributes whose drift the user ignores. They keep the value on the host, and the plug-in cannot override
+    // it.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
       throw new InvalidResponseError(`sets ${quoted(name)}, which is already set in the configuration`);

@@ -104,8 +104,8 @@ function mergeObservedValues(
     const value = observedValues[name];
     if (value === undefined)
       throw new InvalidResponseError(`is missing the observed attribute ${quoted(name)}`);
-    // Keep an unset optional attribute null, to avoid a spurious diff. The exception is an attribute whose value on the
-    // host differs from its default, which is real drift.
+    // Leave an unset optional attribute as null to avoid a spurious diff. However, if the value on the host differs
+    // from the attribute's default, report it as drift.
     const isUnset = optional && !computed && (object[name] ?? null) === null;
     if (!isUnset || (defaultValue !== undefined && !isDeepStrictEqual(value, defaultValue)))
       result[name] = value;

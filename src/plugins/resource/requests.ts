@@ -14,7 +14,7 @@ import type { Found as WireFound } from "./resource.generated.ts";
 const loginBlock = "ssh";
 
 /**
- * Checks whether a login setting of a host or bastion is secret. `proxy_command` is included because its arguments may
+ * Checks whether an SSH connection setting is secret. `proxy_command` counts as secret because its arguments may
  * contain a password.
  */
 const isLoginSecret = (name: string): boolean => secretSettings.includes(name) || name === "proxy_command";
@@ -76,8 +76,9 @@ function encodeChange({ path, before, after, sensitive }: ChangeContext["changes
 }
 
 /**
- * Encodes the plan context for a PlanCheck request. The `removals` field is omitted, because it is filled by the
- * `removedNames` and `sideEffects` hooks, which executable plug-ins do not have.
+ * Encodes the context for a plug-in's PlanCheck call, such as the prior state and the SSH user. The context's
+ * `removals` field is left out, because executable plug-ins do not implement the hooks that populate it (`removedNames`
+ * and `sideEffects`).
  */
 export function encodePlanContext(
   schema: BlockSchema,

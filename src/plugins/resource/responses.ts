@@ -46,8 +46,8 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
 }
 
 /**
- * Parses a JSON object of attribute values from a plug-in. Every attribute must be declared with `flag` in the
- * plug-in's schema. An empty string is treated as `{}`.
+ * Parses a JSON object of attribute values that a plug-in returned. The plug-in's schema must mark each attribute with
+ * the given flag, such as `computed`. An empty string is treated as `{}`.
  */
 export function parseAttributes(
   text: string,
@@ -65,7 +65,7 @@ export function parseAttributes(
   );
 }
 
-/** Checks that a string contains no NUL character, which a shell cannot handle, and returns the string. */
+/** Returns the string unchanged, or throws if it contains a NUL character, which shells cannot handle. */
 export function requireShellSafe(text: string): string {
   if (text.includes("\0"))
     throw new InvalidResponseError("contains a NUL character in a string that is passed to the shell");

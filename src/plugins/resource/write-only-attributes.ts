@@ -13,8 +13,8 @@ import type { Attribute as WireAttribute } from "./resource.generated.ts";
 export const intactName = (name: string): string => `${name}_intact`;
 
 /**
- * Returns a computed `NAME_intact` attribute for each write-only attribute. Conn3x sets these attributes, not the
- * plug-in.
+ * Declares a computed boolean attribute `NAME_intact` for each write-only attribute, such as a password. Conn3x uses it
+ * to report whether the host still has the value that was written.
  */
 export const intactAttributes = (attributes: readonly WireAttribute[]): BlockSchema["attributes"] =>
   Object.fromEntries(

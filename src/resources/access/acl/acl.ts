@@ -143,7 +143,8 @@ function readValues({
   isImport,
 }: ReadRequest<AclSettings, AclFacts>): PartialValues<AclSettings> {
   const recurseDrift = differsBelow === true && recurse === true ? { recurse: false } : {};
-  // Ignore an entry that was added manually if the step declares it absent but `drift.ignore` lists `state`.
+  // Do not report drift for an ACL entry that was added manually if the step was configured with `state = "absent"` and
+  // ignores drift in `state`.
   const isUnmanaged = !permissions && state !== "absent" && !isImport;
   if (effective === undefined || isUnmanaged) return recurseDrift;
   if (state === "absent") return { state: "present" };
@@ -153,7 +154,7 @@ function readValues({
 }
 
 /**
- * Fails the apply if the ACL could not be read. Destroying the step is still allowed if that would not change the ACL.
+ * Fails the apply if the file's ACL could not be read. A destroy is still allowed if it would leave the ACL unchanged.
  */
 function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSettings>): readonly Refusal[] {
   const changesNothing = phase === "delete" && (settings.state === "absent" || isBaseEntry(settings.entry));
@@ -161,7 +162,8 @@ function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSe
 }
 
 /**
- * Reports problems that would make the apply fail. Missing users and groups are checked separately, by `plan.needs`.
+ * Reports problems at plan time that would make the apply fail, such as a missing file. The `plan.needs` hook checks
+ * for missing users and groups separately.
  */
 function checkPlan({ planned, facts }: CheckRequest<AclSettings, AclFacts>): Problems {
   const problem = facts.lacks === "account" ? undefined : findProblem(planned, facts);
@@ -200,8 +202,9 @@ function findProblem(
 }
 
 /**
- * Returns a plan note for each masked permission that other ACL entries will lose. For example, granting `w` adds it to
- * the ACL mask, so `w` is removed from entries in which it was masked. Otherwise they would gain write access.
+ * Lists the permissions that other ACL entries will lose, for display in the plan. For example, granting `w` widens the
+ * ACL mask. Entries whose `w` was blocked by the old mask would suddenly gain write access, so `w` is removed from
+ * them.
  */
 function listLostPermissions(
   { state, permissions }: Planned<AclSettings>,
@@ -226,8 +229,8 @@ interface AclEdit {
   /** The new permissions as three characters, such as `r-X`, or undefined to remove the entry. */
   readonly permissions: string | undefined;
   /**
-   * Whether to also delete the directory's default ACL when the entry is removed. The default ACL is only deleted if
-   * its remaining entries just mirror the directory's own permissions.
+   * Whether removing the entry also deletes the directory's default ACL. This only happens if the remaining default
+   * entries are the same as the directory's own permissions.
    */
   readonly removesDefaultAcl: boolean;
 }
@@ -288,8 +291,8 @@ find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, ac
 }
 
 /**
- * Returns the operations that remove the ACL entry. `createdContainer` is true if adding the entry created the default
- * ACL.
+ * Returns the operations that remove the ACL entry on destroy. `createdContainer` is true if Conn3x had to create the
+ * directory's default ACL when it added the entry.
  */
 function removeEntry({
   prior,
@@ -299,8 +302,8 @@ function removeEntry({
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
     return [{ do: "script", script: reportKept, purpose: "keep the default ACL", dedicatedChannel: false }];
-  // Always remove the entry recursively. The earlier read only shows whether every file has the ACL entry, so it cannot
-  // rule out that some files do.
+  // With `recurse`, always process the whole directory tree. The earlier check only shows whether all files have the
+  // ACL entry, so some files may have it even if that check failed.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
   return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);
 }

@@ -1,6 +1,6 @@
 /**
- * @module Reads the ACLs of all requested paths with one getfacl(1) call, and checks whether a directory tree has an
- * entry.
+ * @module Reads the ACLs of all requested paths with a single getfacl(1) call. For recursive ACLs, it also checks every
+ * file in the directory tree.
  */
 
 import {
@@ -29,9 +29,12 @@ export interface AclFacts {
   readonly numeric: string;
   /** The entry's permissions after the mask is applied, or undefined if the entry does not exist. */
   readonly effective: string | undefined;
-  /** The other ACL entries that the mask restricts, each with the permissions that are masked, such as `w`. */
+  /**
+   * The file's other ACL entries that are restricted by the ACL mask, along with the permissions that the mask blocks,
+   * such as `w`.
+   */
   readonly masked: readonly { readonly entry: string; readonly permissions: readonly string[] }[];
-  /** Whether the step manages a default entry on a path that has no default ACL yet. */
+  /** Whether the step manages a `default:` ACL entry on a directory that does not have a default ACL yet. */
   readonly needsDefaultAcl: boolean;
   /** Whether any file or subdirectory lacks the desired ACL entry. It is only checked if `recurse` is set. */
   readonly differsBelow?: boolean;
@@ -44,7 +47,8 @@ const listDistinctPaths = (subjects: readonly AclQueryKey[]): readonly string[] 
 ];
 
 /**
- * Returns a script that prints the type and the ACL of each path. Each ACL has no header and ends with an empty line.
+ * Returns a script that prints the file type and ACL of each path. The ACLs are printed without getfacl's header and
+ * are separated by empty lines.
  */
 const buildGetfaclScript = (paths: readonly string[]): Script => script`set --
 c3x_section type
@@ -126,8 +130,9 @@ function toNumericEntry(entry: AclEntry, { users, groups }: AccountDatabase): st
 }
 
 /**
- * An awk program that scans getfacl output and prints `differs` as soon as one file's effective permissions for `entry`
- * do not match the regular expression `wanted`. A missing entry is matched as `none`.
+ * An awk program that scans getfacl output and prints `differs` at the first file with the wrong permissions. It
+ * compares the effective permissions of the ACL entry `entry` with the regular expression `wanted`, using the string
+ * `none` if the entry is missing.
  */
 const firstMismatchProgram = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;

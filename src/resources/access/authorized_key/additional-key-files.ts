@@ -1,5 +1,6 @@
 /**
- * @module Revokes keys in the other files that sshd reads for a user, such as `authorized_keys2`. Keys are never added there.
+ * @module Revokes SSH keys from a user's secondary key files, such as `authorized_keys2`. Conn3x never adds keys to
+ * these files.
  */
 
 import {
@@ -16,11 +17,13 @@ import type { AuthorizedKey } from "./schema.ts";
 export const getFileLines = ({ found }: AdditionalKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
 
-/** Returns the additional key files that sshd reads only for this user, leaving out files that users share. */
+/**
+ * Returns the user's secondary key files, such as `authorized_keys2`, excluding files that are shared with other users.
+ */
 export const listPerUserFiles = ({ others }: KeyFiles): readonly AdditionalKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
-/** Checks whether a key file contains a line that the step revokes. */
+/** Checks whether a secondary key file, such as `authorized_keys2`, contains an SSH key that must be revoked. */
 export const hasRevokedLine = (
   file: AdditionalKeyFile,
   desired: AuthorizedKey,
@@ -40,8 +43,8 @@ export function checkFileIsUsed(facts: KeyFiles, desired: AuthorizedKey): Diagno
 }
 
 /**
- * Returns a warning if a revoked key might still be able to log in after the apply. The apply reports the same problem
- * as an error.
+ * Returns a warning if a revoked SSH key might still grant access because it cannot be removed from another file that
+ * sshd reads. During apply, this warning becomes an error.
  */
 export function checkRevocation(
   facts: KeyFiles,
@@ -67,7 +70,8 @@ export function checkRevocation(
 }
 
 /**
- * Warns about undeclared keys in key files that several users share. `exclusive` does not remove keys from such files.
+ * Warns if `exclusive = true` leaves unmanaged SSH keys in place because they are in a key file that several users
+ * share.
  */
 export const warnAboutSharedFiles = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
   others

@@ -119,7 +119,8 @@ export const authorizedKeyKind = defineStep({
   removal: { asSettings: () => ({ state: "absent" }) },
   import: {
     format: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
-    // The ID must include the key. Importing all keys of a user would make the first apply remove the undeclared ones.
+    // The import ID must name a specific SSH key. If all of a user's keys were imported, the first apply would remove
+    // every key that is not in the configuration.
     parse({ id }) {
       const [, user = "", ...key] = id.split("/");
       return { user, key: key.join("/") };
@@ -210,7 +211,7 @@ function readValues({
   };
 }
 
-/** The home directory paths that distributions assign to accounts that have no home directory. */
+/** The placeholder paths that distributions use for accounts without a home directory. */
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
 function applyKeys({
@@ -228,8 +229,8 @@ function applyKeys({
 }
 
 /**
- * Returns the operations that revoke the step's SSH keys. Key files that several users share are not edited, and the
- * plan warns if a key remains in one.
+ * Returns the operations that revoke the step's SSH keys on destroy. Key files that are shared between users are left
+ * unchanged, and the plan warns if they still contain a revoked key.
  */
 function deleteKeys({
   prior,
@@ -262,8 +263,8 @@ function writeKeys(
   // Prevent a lockout: do not revoke the old keys if the new keys would be written to a file that sshd does not read.
   const ignored = checkFileIsUsed(facts, desired);
   if (ignored !== undefined && filesWithRevokedKeys.length > 0) return [asRefusal(ignored)];
-  // Only verify SSH access with a new login if a line is removed. Unnecessary logins could trigger a rate limit such as
-  // `ufw limit`.
+  // Only reconnect to verify SSH access if a line is removed from a key file. Unnecessary connections could trigger a
+  // rate limit such as `ufw limit`.
   const after = new Set(editPrimaryFile(facts.lines).map(({ text }) => text));
   const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
   const problem = checkRevocation(facts, desired, prior);
@@ -304,8 +305,8 @@ function describeRemoval(entry: KeyLine, path: string | undefined): string {
 }
 
 /**
- * Describes the extra keys that violate `exclusive`. Lines that are not keys are never quoted, because they could
- * contain secrets.
+ * Describes the unmanaged SSH keys that `exclusive = true` will remove. The output never includes lines that are not
+ * valid keys, because they could contain secrets.
  */
 function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly Difference[] {
   const keys = findExtraKeys(facts, settings).map(({ entry, path }) => {

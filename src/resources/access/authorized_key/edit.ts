@@ -38,7 +38,7 @@ export function listRemovedKeys(desired: DeclaredKeys, prior: DeclaredKeys | und
 export const parseKeyEntries = (lines: readonly TextLine[]): readonly KeyLine[] =>
   lines.flatMap(({ text }) => parseKeyLine(text) ?? []);
 
-/** Returns the entries of a file that contain one of the declared keys. */
+/** Returns the entries of an `authorized_keys` file that match one of the configured SSH keys. */
 export function findDeclaredEntries(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
   const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));
   return parseKeyEntries(lines).filter(({ key }) => declaredKeys.has(key));
@@ -64,7 +64,7 @@ export function editKeys(
   const isExclusive = desired.exclusive === true && desired.state !== "absent";
   const remainingLines = lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
-    // `exclusive` also removes lines that cannot be parsed, because sshd might still accept them as keys.
+    // With `exclusive = true`, remove unparsable lines as well, because sshd might still accept them as keys.
     if (entry === undefined) return !isExclusive || isBlankOrComment(text);
     return desiredLines.has(formatKeyLine(entry)) || !(isExclusive || managed.has(entry.key));
   });

@@ -1,7 +1,7 @@
 /**
- * @module Prevents a step from applying its `options` to keys that it did not add. The value of `key` may come from
- * another host. A malicious host could supply an administrator's public key to have it restricted, and later supply a
- * different key to have the administrator's key revoked.
+ * @module Prevents a step from changing the options of SSH keys that it did not add. This matters if the `key` setting
+ * comes from another host. A compromised host could supply an administrator's public key to restrict that key, and
+ * later supply a different key so that the administrator's key is revoked.
  */
 
 import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts";
@@ -32,8 +32,8 @@ export function checkExistingKeyOptions(
   ).find((entry) => !managedKeys.has(entry.key) && formatKeyOptions(entry) !== desired.options);
   if (existing === undefined) return undefined;
   const detail = `The key ${getKeyFingerprint(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing the options could lock out the person who uses the key. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
-  // Block the apply before it starts. If the key is being moved here from another step, failing halfway would leave the
-  // key authorized but no longer managed.
+  // Fail before the apply makes any changes. If the SSH key is being moved here from another step, a failure partway
+  // through would leave the key authorized but unmanaged.
   return markBlocking(
     errorAt(
       "key",

@@ -43,27 +43,32 @@ export function getKeyFileId(settings: AuthorizedKey): string {
 /** An additional file that sshd's `AuthorizedKeysFile` option lists for a user, such as `authorized_keys2`. */
 export interface AdditionalKeyFile {
   readonly path: string;
-  /** Whether the file's path is the same for all users, so that its keys may also log in as other users. */
+  /**
+   * Whether sshd reads this same file for all users, in which case its keys can also be used to log in as other users.
+   */
   readonly isShared: boolean;
   readonly found: ReadResult<SshFile>;
 }
 
 /** The key file that a step writes, together with the other key files that sshd reads for the same user. */
 export interface KeyFiles extends SshFile {
-  /** The user's other key files. The list is empty if the step sets `path`. */
+  /** The user's secondary key files, such as `authorized_keys2`. The list is empty if the step sets `path`. */
   readonly others: readonly AdditionalKeyFile[];
-  /** Whether sshd's configuration shows that it does not read the file that the step writes. */
+  /** Whether sshd ignores the managed key file because `AuthorizedKeysFile` does not list it. */
   readonly isIgnored: boolean;
-  /** Whether sshd also reads the step's `path` for logins as root. It is only set in a plan that adds a key. */
+  /**
+   * Whether the keys in the configured `path` also allow logging in as root. This is only checked when a plan adds a
+   * key.
+   */
   readonly isReadForRoot?: boolean;
   /**
-   * Checks whether another step also declares an SSH key, given as `FILE FINGERPRINT`. It is only set when an existing
-   * step is updated or destroyed.
+   * Checks whether another step also manages an SSH key. The argument is the key file and the key's fingerprint,
+   * separated by a space. This function is only available during an update or destroy.
    */
   readonly isDeclared?: (member: string) => boolean;
   /**
-   * The step's unfiltered prior state, which still includes the SSH keys that other steps also declare. It is only set
-   * when an existing step is updated or destroyed.
+   * The step's complete prior state, including any SSH keys that other steps also manage. It is only set during an
+   * update or destroy.
    */
   readonly stored?: AuthorizedKey;
 }

@@ -1,4 +1,7 @@
-/** @module Tracks each SSH key of an `authorized_key` step individually, under the identifier `FILE FINGERPRINT`. */
+/**
+ * @module Tracks each SSH key of an `authorized_key` step individually, so that a key is not revoked while another step
+ * still manages it. A key is identified by its file and its fingerprint.
+ */
 
 import type { MemberHooks } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
@@ -38,8 +41,8 @@ export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
 };
 
 /**
- * Filters the prior state so that SSH keys are not revoked from the file at `path` while another step still declares
- * them for that file.
+ * Returns the prior state without the SSH keys that another step still manages in the file at `path`. This prevents
+ * those keys from being revoked.
  */
 export function withoutKeysDeclaredIn(
   path: string | undefined,

@@ -16,7 +16,8 @@ import type { KeyFiles } from "./facts.ts";
 import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
 /**
- * Checks whether sshd also reads the step's `path` for logins as root. The query runs only in a plan that adds a key.
+ * Checks whether the keys in the configured `path` also allow logging in as root. This query only runs when a plan adds
+ * a key.
  */
 export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
   buildProbe({ facts, settings, purpose }) {

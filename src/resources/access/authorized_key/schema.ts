@@ -38,8 +38,8 @@ const validateKeyOptions = (text: string): string | undefined =>
 export type AuthorizedKeySettings = typeof authorizedKeySettings;
 
 /**
- * The settings of an `authorized_key` step during a plan or an apply. Always test `exclusive === true`, because the
- * value is not necessarily a boolean, for example if drift is ignored for it.
+ * The settings of an `authorized_key` step during plan or apply. Always compare `exclusive` with `=== true`, because it
+ * may be unknown or null instead of a boolean.
  */
 export type AuthorizedKey = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
 

@@ -74,8 +74,8 @@ export const capabilitiesKind = defineStep({
 });
 
 /**
- * Compares the configured capabilities with those of the file, and returns the actual values of the settings that have
- * drifted.
+ * Compares the configured Linux capabilities with the file's actual capabilities, and returns the actual value of each
+ * setting that has drifted.
  */
 function findDifferences(
   settings: Stored<CapabilitiesSettings>,

@@ -20,8 +20,8 @@ export const sortFlags = (flags: string): string =>
   [..."eip"].filter((flag) => flags.includes(flag)).join("");
 
 /**
- * Parses capability text into a map from each capability to its flags. It accepts `cap_a,cap_b=ep`, the older
- * `= cap_a+ep`, and `=ep cap_a-ep`.
+ * Parses getcap output into a map from capability names to flags such as `ep`. Supported formats include
+ * `cap_a,cap_b=ep`, `=ep cap_a-ep` and the older `= cap_a+ep`.
  */
 export function parseCapabilities(text: string): ReadonlyMap<string, string> {
   const sets = new Map<string, string>();

@@ -18,8 +18,8 @@ export interface CapabilityFacts {
 
 export const capabilityFacts: FactQuery<CapabilityFacts, string, { readonly path: string }> = {
   subject: ({ path }) => path,
-  // Symbolic links are resolved first, because getcap does not follow them. With -v, getcap prints one line per file
-  // that starts with its name, so names that contain a newline are skipped.
+  // Resolve symbolic links first, because getcap does not follow them. Skip paths that contain a newline, because the
+  // parser expects one line of `getcap -v` output per file.
   buildScript: (paths) =>
     buildSectionsScript(script`set --
 for path in ${paths}; do

@@ -76,7 +76,7 @@ step "server" {
   validate: checkSettings,
   occupies: {
     id: pathId,
-    // Steps that share a key are serialised, so that only one of them generates it.
+    // Steps that share a private key run one at a time, so that the key is only generated once.
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
   },
@@ -176,9 +176,9 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
 }
 
 /**
- * The drift reason for a key file with the wrong owner or mode. Unlike all other reasons in `differing`, it does not
- * cause the certificate to be reissued. Do not reword it: the text is stored in the state, and a plan without a refresh
- * would treat the old wording as a reason to reissue.
+ * The drift message for a private key file with the wrong owner or mode. This is the only type of drift that does not
+ * cause the certificate to be reissued. Do not reword the message: it is stored in the state, and a plan without a
+ * refresh would reissue the certificate if the stored text no longer matched.
  */
 const keyFileDriftReason = "the key's file has another owner or mode";
 
@@ -270,8 +270,8 @@ function applyCertificate({
     keyPath !== null && hasKeyFileDrift(facts, desired)
       ? [toScriptOperation(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
-  // Existing signing requests (CSRs) are not parsed and compared, so a CSR is always regenerated if `pem` was unknown
-  // in the plan.
+  // The fields of an existing signing request (CSR) are not compared with the configuration. Instead, the CSR is
+  // regenerated whenever the plan showed `pem` as "known after apply".
   if (desired.pem !== null || (!desired.request && listReissueReasons(facts, desired).length === 0))
     return adjust;
   const generate =

@@ -39,8 +39,8 @@ export interface CertificateFacts {
   readonly authorityPem: string;
   readonly key: PathFacts | undefined;
   /**
-   * The DER-encoded public key of the private key or of `csr`. It is empty if openssl cannot read the key, and unset if
-   * the key did not need to be checked.
+   * The DER-encoded public key, derived from the private key or the signing request. It is empty if openssl cannot read
+   * the key, and undefined if the check was skipped.
    */
   readonly publicKey?: Buffer;
   readonly hasOpenssl: boolean;
@@ -111,8 +111,8 @@ export const certificateFacts = defineTextQuery<
 });
 
 /**
- * Returns a script that writes a private key to standard output, for use in a pipe. The script opens the file only
- * once, and fails if another user could have planted it.
+ * Returns a script that prints a private key so that it can be piped to another command. The script opens the key file
+ * only once to avoid a race condition, and fails if an untrusted user could have created the file.
  */
 export const printPrivateKey = (path: string): Script =>
   script`{ ${printPinnedFile(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
@@ -120,8 +120,8 @@ export const printPrivateKey = (path: string): Script =>
 export const pemToDer = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
 /**
- * Reads the public key that the certificate must match. The query runs only if the certificate or the key has changed
- * since the last apply.
+ * Reads the public key from the private key or signing request, to verify that the certificate matches it. This query
+ * is skipped if the certificate and key are unchanged since the last apply.
  */
 export const publicKeyFollowUp: FollowUpHooks<CertificateSettings, CertificateFacts> = {
   buildProbe({ facts: { pem, key, hasOpenssl }, settings }) {

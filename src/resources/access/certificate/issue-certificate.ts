@@ -1,7 +1,7 @@
 /**
- * @module Builds the scripts that create private keys, signing requests and certificates. See openssl-req(1),
- * openssl-x509(1) and x509v3_config(5). Private keys are passed to openssl through pipes, and the host's `openssl.cnf`
- * adds no extensions.
+ * @module Builds the scripts that create private keys, signing requests and certificates. Private keys are passed to
+ * openssl through pipes, and extensions in the host's `openssl.cnf` are ignored. See openssl-req(1), openssl-x509(1)
+ * and x509v3_config(5).
  */
 
 import {
@@ -23,7 +23,7 @@ import { keyAlgorithms } from "./schema.ts";
 
 type DesiredCertificate = Desired<CertificateSettings>;
 
-/** Returns the mode, owner and group of the key file, under the setting names of `conn3x_file`. */
+/** Maps `key_mode`, `key_owner` and `key_group` to the `mode`, `owner` and `group` settings that `conn3x_file` uses. */
 export const getKeyFileMetadata = (settings: Planned<CertificateSettings>) => ({
   mode: settings.key_mode,
   owner: settings.key_owner,
@@ -48,15 +48,15 @@ export function generateKey(desired: DesiredCertificate, keyPath: string): Scrip
 }
 
 /**
- * A script that refuses to generate a key in a directory that other users can modify. Such a key would be
- * indistinguishable from one that another user had planted, so it could never be read or replaced.
+ * A script that refuses to generate a private key in a directory that other users can modify. Conn3x could not later
+ * distinguish such a key from an attacker's key, and would refuse to read or replace it.
  */
 const refuseSharedDirectory = script`[ -z "$c3x_shared" ] ||
   refuse 'other users can change its directory. Set key_owner to the owner of the directory, or choose another key_path'`;
 
 /**
- * Returns a script that sets the key's owner and mode by writing a new copy of the file, which is safe even in a user's
- * directory.
+ * Returns a script that changes the owner and mode of a private key by writing a new copy of the file. This is safe
+ * even if an unprivileged user controls the directory.
  */
 export const rewriteKey = (desired: DesiredCertificate, keyPath: string): Script =>
   produceFile(buildKeyFileRequest(desired, keyPath), script`${printPrivateKey(keyPath)} >"$held"`);
@@ -81,9 +81,9 @@ function renderOpensslConfig({ subject, names, isCa, usages }: CertificateProfil
 }
 
 /**
- * Returns a script that loads the private key into `$key` and writes the public key to the file `public`. If the user
- * supplies a `csr`, only its public key is used. The subject then comes from a new request, which is signed with a
- * throwaway key.
+ * Returns a script that loads the private key into `$key` and writes the public key to a file named `public`. If the
+ * user supplies a signing request (`csr`), only its public key is extracted. In that case, `$key` is a throwaway key
+ * that is used to sign a new request with the configured subject.
  */
 function buildKeyPairScript(desired: DesiredCertificate): Script {
   // Validation requires `key_path` unless `csr` is set.

@@ -1,6 +1,6 @@
 /**
- * @module Determines why a certificate must be reissued. Only its contents are checked, regardless of which tool
- * created it.
+ * @module Determines why a certificate must be reissued. The decision is based on the certificate's contents, so it
+ * does not matter which tool created the certificate.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -28,8 +28,8 @@ export const formatExpiry = ({ validTo }: X509Certificate): string =>
   new Date(validTo).toISOString().replace(".000", "");
 
 /**
- * Returns the reasons why a certificate must be reissued, or an empty list if it is up to date. The texts never include
- * the current time, so that a saved plan stays valid.
+ * Returns the reasons why a certificate must be reissued, or an empty list if it is up to date. The messages never
+ * include the current time, because that would invalidate a saved plan.
  */
 export function listReissueReasons(
   facts: CertificateFacts,

@@ -23,7 +23,7 @@ import {
   wholeNumber,
 } from "../../framework/index.ts";
 
-/** The supported fields of a certificate's subject, in the order in which they are written. */
+/** The supported fields of a certificate's subject, in the order in which they appear in the certificate. */
 export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];
 
 /** The object identifier of each extended key usage (RFC 5280, section 4.2.1.12). */

@@ -32,6 +32,7 @@ function listSequences(der: Buffer): readonly DerSequence[] {
  */
 export function extractSubjectPublicKey(der: Buffer, type: "certificate" | "request"): Buffer | undefined {
   const firstContent = (bytes: Buffer) => listSequences(bytes)[0]?.content ?? Buffer.alloc(0);
-  // The key follows the subject. In a certificate, the algorithm, the issuer and the validity come first.
+  // The public key comes right after the subject. In a certificate, the subject is preceded by the signature algorithm,
+  // the issuer and the validity period.
   return listSequences(firstContent(firstContent(der)))[type === "request" ? 1 : 4]?.encoded;
 }

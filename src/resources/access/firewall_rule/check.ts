@@ -82,8 +82,8 @@ export function firewallNotFoundError(planned: Planned<FirewallRuleSettings>): D
 }
 
 /**
- * Returns the errors for a firewall that could not be read. Returns no errors if the step would not change the firewall
- * anyway.
+ * Reports an error if the host's firewall rules could not be read. The failure is ignored if the step would not change
+ * the firewall anyway.
  */
 export function reportUnreadableFirewall({
   settings,

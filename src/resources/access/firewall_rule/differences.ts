@@ -1,6 +1,4 @@
-/**
- * @module Describes how the live and the saved ruleset differ for a rule whose `in_sync` is false.
- */
+/** @module Describes how a host's active firewall rules differ from the rules that are saved for the next boot. */
 import { type Difference, excerpt } from "../../framework/index.ts";
 import type { FirewallSnapshot } from "./firewall.ts";
 import { type FirewallRule, formatRule, hasRule } from "./rule.ts";
@@ -14,9 +12,9 @@ export const genericRulesetDifference: Difference = {
 };
 
 /**
- * Describes the drift if a firewall rule is live but not saved, or saved but not live. Returns an empty list otherwise.
- * The notes about side effects never include the rule's text, because they are shown even if the settings are
- * sensitive.
+ * Describes the drift if a firewall rule is active but not saved, or saved but not active. Returns an empty list
+ * otherwise. The `sideEffect` messages omit the rule itself, because the plan shows them even if the rule's settings
+ * are sensitive.
  */
 export function describeRulesets(
   { running, stored, table }: FirewallSnapshot,

@@ -14,7 +14,10 @@ import type { FirewallSnapshot, RuleEdit } from "./firewall.ts";
 import { type FirewallRule, formatMatch, formatRule, hasRule, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
-/** Returns the distinct live and saved rules that match the same traffic as the step's rule. */
+/**
+ * Returns the host's active and saved firewall rules that have the same port, protocol and source as the configured
+ * rule, without duplicates.
+ */
 export function findMatchingRules(
   { running, stored }: FirewallSnapshot,
   settings: Planned<FirewallRuleSettings>,
@@ -29,7 +32,7 @@ export function findMatchingRules(
   ];
 }
 
-/** Checks whether a rule is in both the live and the saved ruleset. */
+/** Checks whether a firewall rule is both currently active and saved for the next boot. */
 export const isInSync = ({ running, stored }: FirewallSnapshot, rule: FirewallRule): boolean =>
   hasRule(running, rule) && hasRule(stored, rule);
 
@@ -59,8 +62,8 @@ export function planRuleEdit(
 }
 
 /**
- * Returns the operations that apply and save an edit. An edit that blocks more traffic is applied with automatic
- * rollback.
+ * Returns the operations that apply a firewall change and save it for the next boot. If the change blocks more traffic,
+ * it is rolled back automatically unless a new SSH connection succeeds.
  */
 export function buildEditOperations(firewall: FirewallSnapshot, edit: RuleEdit): readonly Operation[] {
   const { add, remove } = edit;
@@ -69,7 +72,7 @@ export function buildEditOperations(firewall: FirewallSnapshot, edit: RuleEdit):
   const purpose = add
     ? `set the firewall rule "${formatRule(add)}"`
     : `remove the firewall rule "${formatRule(remove[0]!)}"`;
-  // Applying the edit may also load saved rules that are not live yet.
+  // Applying the change may also activate firewall rules that were saved but not loaded.
   const running = new Set(firewall.running.map(formatRule));
   const rulesToLoad = [
     ...(add ? [add] : []),

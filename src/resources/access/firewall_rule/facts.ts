@@ -32,12 +32,18 @@ export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
   readonly firewall: FirewallSnapshot;
   readonly isChangeUnconfirmed?: boolean;
-  /** The current SSH connection, as seen from the host. It is only read when a change is planned. */
+  /**
+   * The client address and server port of the current SSH connection, as seen from the host. They are only fetched when
+   * a change is planned.
+   */
   readonly connection?: SshConnection | undefined;
   readonly droppingTable?: string | undefined;
 }
 
-/** The firewall and zone to read. The backend is null and the zone is empty if the step does not set them. */
+/**
+ * Identifies the firewall backend and firewalld zone to query. A null backend means auto-detection, and an empty zone
+ * means the default zone.
+ */
 export type FirewallQueryKey = readonly [backend: string | null, zone: string];
 
 const listCandidateBackends = ([configured]: FirewallQueryKey): readonly FirewallBackend[] =>

@@ -131,9 +131,9 @@ function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallR
 }
 
 /**
- * Plans `in_sync = true`, so that the apply repairs a mismatch between the live and saved rules. With
- * `drift.mode = "warn"`, it only warns instead. The framework's generic handling of that mode does not cover this
- * computed attribute.
+ * Sets `in_sync` to true in the plan, so that the apply fixes any mismatch between the active and saved firewall rules.
+ * If the step sets `drift.mode = "warn"`, it reports a warning instead. That mode needs special handling here because
+ * `in_sync` is a computed attribute.
  */
 function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
   const drift = diff.config(at("drift"));
@@ -161,7 +161,7 @@ function readValues({
   return { action: other?.action, in_sync: isInSync(firewall, other ?? wanted) };
 }
 
-/** Describes the side effects of repairing a rule that is either live or saved, but not both. */
+/** Returns the plan notes for a firewall rule that is active but not saved, or saved but not active. */
 function describeResync(
   planned: Planned<FirewallRuleSettings>,
   { firewall }: FirewallFacts,

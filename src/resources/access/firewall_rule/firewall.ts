@@ -6,8 +6,8 @@ import type { FirewallRule } from "./rule.ts";
 export interface FirewallBackend {
   readonly name: "firewalld" | "ufw" | "nftables";
   /**
-   * Returns a fragment for `buildSectionsScript` that reads the firewall's rules. The fragment avoids starting
-   * processes if the firewall is not in use. An empty zone name selects the default zone.
+   * Returns the part of the query script that prints this firewall's rules. For speed, the script avoids running
+   * commands if the firewall is not in use. An empty zone name selects the default zone.
    */
   buildQuery(zones: readonly string[], isApplying: boolean): Script;
   /**
@@ -27,14 +27,14 @@ export interface FirewallSnapshot {
   readonly stored: readonly FirewallRule[];
   readonly running: readonly FirewallRule[];
   /**
-   * The differences between the live and the saved table. Only nftables sets this, and it leaves `running` empty while
-   * the tables differ.
+   * The differences between the active and the saved nftables table. Other backends do not set this field. If the
+   * tables differ, `running` is empty so that every rule is reported as drifted.
    */
   readonly table?: {
     readonly live: readonly FirewallRule[];
-    /** The live statements that are not saved, as the host prints them. */
+    /** The statements that are in the active nftables table but not in the saved file, as printed by `nft list`. */
     readonly extra: readonly string[];
-    /** Whether saved statements are missing from the live table. */
+    /** Whether the saved file has statements that are missing from the active nftables table. */
     readonly isIncomplete: boolean;
     readonly isDisabledAtBoot: boolean;
   };
@@ -49,24 +49,24 @@ export interface FirewallSnapshot {
 }
 
 export interface RuleEdit {
-  /** The rule to add to both the saved and the live ruleset. One of the two may already contain it. */
+  /** The firewall rule to activate and save. It may already be active or saved, but not both. */
   readonly add: FirewallRule | undefined;
-  /** The rules to remove. Each of them is currently saved or live. */
+  /** The firewall rules to remove from the active and saved rulesets. */
   readonly remove: readonly FirewallRule[];
 }
 
 export interface FirewallChange {
   /**
-   * The script that backs up the configuration for {@link undo}. It runs before {@link apply} if the change can be
-   * rolled back.
+   * The script that backs up the firewall configuration so that {@link undo} can restore it. It only runs for changes
+   * that use automatic rollback.
    */
   readonly save?: Script;
   /** The script that changes the live rules. It runs under `set -e`. */
   readonly apply: Script;
   readonly undo: Script;
   /**
-   * The operations that save the new rules. They run after the change is confirmed, so that a reboot also undoes an
-   * unconfirmed change.
+   * The operations that save the new firewall rules for the next boot. They run only after SSH access has been
+   * verified, so that a reboot reverts a change that caused a lockout.
    */
   readonly store: readonly Operation[];
 }

@@ -27,8 +27,8 @@ interface ZoneRule extends FirewallRule {
 
 export const firewalld: FirewallBackend = {
   name: "firewalld",
-  // systemd is queried first, because firewall-cmd is slow to detect a stopped daemon. The exit statuses 112 and 252 of
-  // firewall-cmd mean INVALID_ZONE and NOT_RUNNING.
+  // Check with systemctl first, because firewall-cmd is slow to detect a stopped daemon. firewall-cmd exits with 112
+  // for INVALID_ZONE and 252 for NOT_RUNNING.
   buildQuery: (
     zones,
   ) => script`if c3x_has firewall-cmd && { [ ! -d /run/systemd/system ] || systemctl is-active --quiet firewalld; }; then
@@ -100,9 +100,9 @@ function parseZoneRules(listing: readonly string[]): readonly ZoneRule[] {
 }
 
 /**
- * Formats a rule as a firewall-cmd rich rule option. Plain ports are not used, because firewalld merges them into
- * ranges and evaluates them after all deny rules. Negative priorities are evaluated before the zone's services, and the
- * catch-all rule after them.
+ * Formats a firewall rule as a rich rule argument for firewall-cmd. `--add-port` is avoided, because firewalld merges
+ * such ports into ranges and evaluates them after all deny rules. Specific rules use a negative priority so that they
+ * run before the zone's services, while the catch-all rule runs last.
  */
 const toRichRuleOption = (rule: FirewallRule): string =>
   [

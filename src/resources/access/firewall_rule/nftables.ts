@@ -20,13 +20,16 @@ const rulesFile = "/etc/nftables.d/conn3x.nft";
 const unit = "conn3x-firewall.service";
 const unitFile = `/etc/systemd/system/${unit}`;
 
-/** The files that restore the rules at boot. A step that purges a directory must not delete them. */
+/**
+ * The files that restore the firewall rules at boot. They must not be deleted when another step purges unmanaged files
+ * from a directory.
+ */
 export const nftablesFiles = [rulesFile, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
 
 /**
- * A dedicated systemd unit that loads Conn3x's rules at boot. Enabling the stock nftables.service would be risky,
- * because it would load an untested configuration. If that service is in use, it flushes all tables, so this unit
- * restarts and reloads together with it.
+ * A dedicated systemd unit that loads Conn3x's firewall rules at boot. Enabling the stock nftables.service instead
+ * could load an untested configuration. The unit restarts and reloads along with nftables.service, because that service
+ * flushes all tables.
  */
 const unitText = `[Unit]
 Description=Firewall rules of Conn3x
@@ -99,8 +102,8 @@ fi`,
 const countStatements = (lines: readonly string[]): number => lines.filter(isStatement).length;
 
 /**
- * Returns the nftables statements in `lines` that are not in `others`. This is a multiset difference, so duplicates are
- * counted.
+ * Returns the nftables statements in `lines` that are not in `others`. Duplicates count: a statement that appears twice
+ * in `lines` and once in `others` is returned once.
  */
 function subtractStatements(lines: readonly string[], others: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
@@ -117,8 +120,8 @@ function subtractStatements(lines: readonly string[], others: readonly string[])
 const isStatement = (line: string): boolean => line.startsWith("\t\t");
 
 /**
- * Normalises a statement for comparison, because `nft list` formats some statements differently from the file that they
- * were loaded from.
+ * Normalises an nftables statement for comparison, because `nft list` may format it differently from the saved rules
+ * file.
  */
 const normaliseStatement = (line: string): string =>
   parseRule(line).map(formatStatement)[0] ??
@@ -197,12 +200,12 @@ rm -f ${unitFile} ${rulesFile}`,
   dedicatedChannel: true,
 };
 
-/** A fragment for `buildSectionsScript` that lists all nftables chains. */
+/** A script fragment that lists all nftables chains on the host. */
 export const listChainsScript: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
 
 /**
- * Returns the first table that has an input chain with a drop policy, if any. Such a table can block traffic that
- * Conn3x allows, because a packet must pass every table.
+ * Returns the first nftables table whose input chain has a `drop` policy, if any. Such a table can block traffic that
+ * Conn3x allows, because a packet must be accepted by every table.
  */
 export function findDroppingTable(chains: readonly string[]): string | undefined {
   const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));

@@ -29,7 +29,7 @@ export interface RuleMatchSettings {
   readonly source?: OptionalStringSetting<string>;
 }
 
-/** Returns the port, protocol and source that a step's settings match. */
+/** Extracts the port, protocol and source address from a firewall rule's settings. The protocol defaults to TCP. */
 export function matchFromSettings(settings: RuleMatchSettings): Omit<FirewallRule, "action"> {
   const source = definiteValue(settings.source);
   return {
@@ -39,7 +39,7 @@ export function matchFromSettings(settings: RuleMatchSettings): Omit<FirewallRul
   };
 }
 
-/** Returns the rule that the settings describe. */
+/** Converts a step's settings to a firewall rule. The action defaults to `allow`. */
 export const ruleFromSettings = (
   settings: RuleMatchSettings & { readonly action?: OptionalStringSetting<FirewallRuleAction> },
 ): FirewallRule => ({
@@ -56,8 +56,8 @@ export const formatMatch = ({ port, protocol, source }: Omit<FirewallRule, "acti
 export const formatRule = (rule: FirewallRule): string => `${rule.action} ${formatMatch(rule)}`;
 
 /**
- * Parses a formatted rule, with or without its action, into settings. Unrecognised text is returned as `port`, where it
- * fails validation.
+ * Parses a firewall rule such as `allow 22/tcp from 10.0.0.0/8` into settings. The action is optional. Unrecognised
+ * text is returned as the `port` setting, so that validation rejects it later.
  */
 export function parseRuleSettings(text: string): Partial<FirewallRule> {
   const groups =
@@ -86,8 +86,8 @@ export function parseNetwork(text: string) {
 }
 
 /**
- * Formats a network as firewalls list it: without host bits, and without a prefix length for a single address. Invalid
- * text is returned unchanged.
+ * Normalises a CIDR to match firewall output. For example, `10.1.2.3/8` becomes `10.0.0.0/8`, and `10.1.2.3/32` becomes
+ * `10.1.2.3`. Invalid input is returned unchanged.
  */
 export function normaliseNetwork(text: string): string {
   const network = parseNetwork(text);
@@ -135,7 +135,7 @@ export function findEffectiveRule(
   });
 }
 
-/** The rule action for each netfilter verdict, keyed by the verdict's lowercase name. */
+/** Maps netfilter verdicts, such as `drop`, to values of the `action` setting, such as `deny`. */
 export const actionByVerdict: Readonly<Record<string, FirewallRuleAction>> = {
   accept: "allow",
   drop: "deny",

@@ -21,7 +21,7 @@ import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
 interface UfwEntry {
-  /** The firewall rules for incoming connections that this ufw entry represents. */
+  /** The incoming firewall rules in this ufw entry. An entry with several ports has one rule per port. */
   readonly rules: readonly FirewallRule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
   readonly isPlain: boolean;
@@ -160,7 +160,8 @@ function addRule(rule: FirewallRule, families: readonly AddressFamilyRules[]): r
     const index = family.entries.findIndex(({ rules }) =>
       rules.some((other) => getPrecedence(other) < getPrecedence(rule)),
     );
-    // If a rule already matches the same traffic, ufw updates its action in place.
+    // If ufw already has a rule for the same port and source, it updates that rule's action in place, so `insert` is
+    // not needed.
     const isInserted =
       index >= 0 && !listPlainRules(family).some((other) => formatMatch(other) === formatMatch(rule));
     const number = index + 1 + (family === families[0] ? 0 : families[0]!.entries.length);

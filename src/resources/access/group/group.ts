@@ -157,8 +157,8 @@ function checkNotPrimary(
 function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings, GroupFacts>): Problems {
   const user = context?.login?.user;
   const leaves = user !== undefined && diffMembers(planned, facts.group).leaving.includes(user);
-  // Skip the primary group check when the group is destroyed. Its user is usually destroyed first, so the check would
-  // report a false positive.
+  // When the group is being destroyed, do not check whether it is a user's primary group. That user is usually
+  // destroyed first, so the check would report a false positive.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
   const gidConflict = checkGidIsFree(planned, facts);

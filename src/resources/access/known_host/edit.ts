@@ -16,8 +16,8 @@ export const parseHostKeys = (text: string | undefined): readonly string[] =>
   parseKeyLines(text).map(formatMarkedKey);
 
 /**
- * Parses a line that lists the host name explicitly, and returns the entry with the other names on that line. Returns
- * undefined for all other lines, including those that match only through a wildcard.
+ * Parses a `known_hosts` line if it lists the given host name, either in plain text or hashed. The result includes the
+ * other host names on the line. Returns undefined for any other line, even if a wildcard matches the host.
  */
 function parseHostEntry({ text }: TextLine, name: string) {
   const entry = parseKeyLine(text);
@@ -32,7 +32,8 @@ export const findHostKeys = (lines: readonly TextLine[], name: string): readonly
   lines.flatMap((line) => parseHostEntry(line, name) ?? []).map(formatMarkedKey);
 
 /**
- * Returns the file's lines, edited so that the host name has exactly the given keys. The name must be in lower case.
+ * Returns the lines of a `known_hosts` file, updated so that the host has exactly the given keys. The host name must be
+ * lowercase.
  */
 export function setHostKeys(
   lines: readonly TextLine[],

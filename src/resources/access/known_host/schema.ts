@@ -13,7 +13,8 @@ function validateHostName(name: string): string | undefined {
   if (/^[^:[]+:\d+$|\]:22$/.test(name))
     return 'must use the format that ssh looks up: "[host]:2222" for a custom port, or only the host name for port 22';
   const canonical = canonicalHostName(name);
-  // A single number is more likely a HostKeyAlias, which ssh does not parse as an address.
+  // Allow a plain number such as `1234`. It is more likely a HostKeyAlias than an IP address, and ssh does not
+  // normalise aliases.
   if (canonical !== name.toLowerCase() && !/^\d+$/.test(name))
     return `must be written as "${canonical}", because ssh looks up an address in its canonical form`;
   return /^[\w.:%*?[\]-]+$/.test(name) ? undefined : "must be a single host name, address or pattern";

@@ -8,8 +8,8 @@ import { insertLines } from "../shared/openssh/ssh-file.ts";
 
 interface SshConfigHostBlock {
   /**
-   * The patterns of the block's `Host` line. It is empty for the lines before the first block, and undefined for a
-   * `Match` block.
+   * The patterns on the block's `Host` line. The value is an empty string for the global options at the top of the
+   * file, and undefined for a `Match` block.
    */
   readonly host: string | undefined;
   readonly lines: TextLine[];
@@ -46,7 +46,10 @@ export const findOptionValues = (lines: readonly TextLine[], host: string, name:
  */
 const repeatableKeywords = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
 
-/** Checks whether an earlier line that applies to all hosts overrides the option in the host's block. */
+/**
+ * Checks whether an option in a `Host` block has no effect because an earlier line already sets it for all hosts. ssh
+ * uses the first value that it finds.
+ */
 export function isOverridden(lines: readonly TextLine[], host: string, name: string): boolean {
   const first = splitBlocks(lines).find(
     (block) =>
@@ -93,8 +96,8 @@ function editBlock(lines: readonly TextLine[], name: string, values: readonly st
 }
 
 /**
- * Returns the line index for a new `Host` block. It is placed before the first wildcard or `Match` block, and before
- * that block's comment.
+ * Returns the line index at which to insert a new `Host` block. Because ssh uses the first matching value, the block is
+ * inserted above the first wildcard or `Match` block and any comment that precedes it.
  */
 function findNewBlockIndex(
   lines: readonly TextLine[],

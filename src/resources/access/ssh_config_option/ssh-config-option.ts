@@ -108,7 +108,8 @@ export const sshConfigOptionKind = defineStep({
         const options = listDeclaredValues(settings).map((value) => `${settings.name} ${value}`);
         if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
           return undefined;
-        // The options go in a block that does not match, so that ssh parses them without acting on them.
+        // Put the options in a `Host` block that does not match `localhost`, so that ssh validates them without
+        // applying them.
         const checkScript = buildConfigCheckScript(
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,

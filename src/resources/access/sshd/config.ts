@@ -98,8 +98,8 @@ const repeatableKeywords =
   /^(acceptenv|(allow|deny)(users|groups)|hostcertificate|hostkey|listenaddress|port|subsystem)$/;
 
 /**
- * Returns the options in other files that override an option in `file`, because sshd reads them first and their value
- * differs.
+ * Finds the options in other sshd configuration files that override the settings in `file`. An option overrides a
+ * setting if sshd reads it first and it has a different value.
  */
 export const findOverridingOptions = (files: ConfigFiles, file: string): readonly SshdOptionWithLocation[] =>
   [...collectGlobalOptions(files)].flatMap(([keyword, options]) => {

@@ -32,11 +32,13 @@ export interface SshdFacts {
   /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
   readonly isChangeUnconfirmed?: boolean;
-  /** Additional data for plan-time checks, such as lockout detection. It is only read when a change is planned. */
+  /**
+   * Additional host data for plan-time checks, such as lockout detection. It is only fetched when a change is planned.
+   */
   readonly plan?: {
     readonly database: AccountDatabase;
     readonly connection: SshConnection | undefined;
-    /** The error with which the host's sshd rejected the desired settings, if any. */
+    /** The error message from sshd on the host if it rejected the desired settings. */
     readonly configError: string | undefined;
   };
 }

@@ -6,7 +6,8 @@ import { type RunLogin, wildcardRegExp } from "../../framework/index.ts";
 import { type ConfigFiles, collectGlobalOptions } from "./config.ts";
 
 /**
- * Checks whether a name matches a pattern (ssh_config(5), "PATTERNS"). The `@HOST` suffix of a user pattern is ignored.
+ * Checks whether a user or group name matches an OpenSSH wildcard pattern (see PATTERNS in ssh_config(5)). Any `@HOST`
+ * suffix in the pattern is ignored.
  */
 const matchesPattern = (pattern: string, name: string): boolean =>
   wildcardRegExp(pattern.split("@")[0]!).test(name);

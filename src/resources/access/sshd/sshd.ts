@@ -1,5 +1,6 @@
 /**
- * @module The `conn3x_sshd` kind, which manages SSH server settings in a drop-in file, with automatic rollback.
+ * @module Defines the `conn3x_sshd` resource type, which manages SSH server settings in a drop-in file and rolls back
+ * changes that cause a lockout.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -60,8 +61,8 @@ export const sshdKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
     lock: unconfirmedChangeLock,
-    // Publish the new SSH ports, so that the lockout checks of later firewall steps use them instead of the current
-    // port.
+    // Expose the configured SSH ports to later firewall steps, so that their lockout checks test the new ports instead
+    // of the current one.
     provides: ({ settings }) =>
       collectGlobalOptions(withDropIn(new Map(), settings))
         .get("port")
@@ -99,7 +100,7 @@ export const sshdKind = defineStep({
   import: nameImport,
 });
 
-/** Returns the operation that writes the step's file, or that deletes it if there are no settings. */
+/** Returns the operation that writes the sshd drop-in file, or deletes the file if there are no settings. */
 function applyDropIn(desired: SshdDropInSettings, facts: SshdFacts): readonly Operation[] {
   const file = getDropInPath(desired);
   const { files } = facts;

@@ -1,6 +1,6 @@
 /**
  * @module Builds the scripts that write and validate new sshd settings and restart sshd. The change is rolled back
- * automatically unless a new login confirms it.
+ * automatically unless a new SSH connection succeeds afterwards.
  */
 
 import {

@@ -44,7 +44,7 @@ const validateCommand = (command: string, show: Show): string | undefined =>
     : `must be "ALL" or an alias, or start with the absolute path of a program${show(`, but it is ${JSON.stringify(command)}`)}`);
 
 /**
- * Validates that a value is a single `OptionalAttributeDefaults` option. An unquoted comma could inject another option, such as
+ * Validates that a value is a single sudoers `Defaults` option. An unquoted comma could inject another option, such as
  * `!authenticate`.
  */
 const validateDefault = (text: string): string | undefined =>

@@ -1,19 +1,20 @@
 /**
- * @module Checks whether a sudoers(5) file allows the login user to run a shell, which Conn3x needs for privilege
+ * @module Checks whether a sudoers(5) file allows the SSH user to run a shell, which Conn3x needs for privilege
  * escalation. The result is only used for a warning, so the check is approximate: it ignores host lists and only
  * resolves command aliases from the same file.
  */
 
 /**
- * The shell access that a sudoers file grants. `none` means that no rule applies, so other files decide. `denied`
- * overrides the rules of earlier files.
+ * Whether a sudoers file lets a user run a shell with sudo. `none` means that the file has no matching rule, so the
+ * result depends on other files. `denied` overrides any rules in earlier files.
  */
 export type SudoShellAccess = "none" | "denied" | "with password" | "without password";
 
 /**
- * Returns the access that the last matching rule of a sudoers file grants to `/bin/sh`.
+ * Determines whether a sudoers file lets the SSH user run `/bin/sh`, and whether a password is required. The last
+ * matching rule wins.
  *
- * @param names the login user's name, and the names of its groups prefixed with `%`
+ * @param names the SSH user's name and group names, with each group prefixed by `%`
  * @param becomeUser the user that the shell runs as
  */
 export function findGrant(text: string, names: readonly string[], becomeUser = "root"): SudoShellAccess {
@@ -54,8 +55,9 @@ function matchList(list: string, names: readonly string[]): boolean | undefined 
 }
 
 /**
- * Returns the shell access that the command list of one rule grants, or undefined if no command matches. A `Runas_Spec`
- * and tags carry over to later commands until they are overridden (sudoers(5), "Tag_Spec").
+ * Determines whether the commands in one sudoers rule allow running a shell. Returns undefined if none of them matches
+ * a shell. A run-as user and tags such as `NOPASSWD:` also apply to later commands in the list until they are
+ * overridden (see Tag_Spec in sudoers(5)).
  */
 function findCommandGrant(
   commands: string,

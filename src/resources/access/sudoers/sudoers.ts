@@ -57,7 +57,7 @@ import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } fro
 import { findGrant } from "./shell-access.ts";
 
 export interface SudoersFacts extends TextFile {
-  /** Additional data for plan-time checks, such as visudo errors. It is only read when a change is planned. */
+  /** Additional host data for plan-time checks, such as visudo errors. It is only fetched when a change is planned. */
   readonly host?: {
     readonly database: AccountDatabase;
     readonly hasSudo: boolean;
@@ -79,8 +79,8 @@ const fileHooks = renderedFileHooks({
     owner: "0",
     group: "0",
     validate: "visudo -cf %s",
-    // Run visudo in the existing shell, because a new `sudo` call could fail. Renaming the step deletes the old file
-    // first, and that file may contain the login user's only sudo rule.
+    // Run visudo in the privileged shell that is already open, because a new `sudo` call could fail. A rename deletes
+    // the old sudoers file first, and that file may contain the SSH user's only sudo rule.
     isValidationBuiltIn: true,
   }),
 });
@@ -108,7 +108,7 @@ fi`;
       database: parseAccounts(sections),
       hasSudo: sections.hasProgram("visudo"),
       isIncluded: main.length === 0 || main.some((line) => /^\s*[#@]includedir\s.*sudoers\.d/.test(line)),
-      // The source lines that visudo quotes are dropped, because they may be sensitive.
+      // Keep only visudo's error messages. The sudoers lines that it echoes may be sensitive.
       configErrors: sections.lines("objection").flatMap((line) => /stdin:(\d+:.*)$/.exec(line)?.[1] ?? []),
     };
     return { ...facts, host };
@@ -145,7 +145,8 @@ export const sudoersKind = defineStep({
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: sudoersSettings, from: renderedFrom, render: renderSudoers }),
     check: checkSudoersPlan,
-    // The accounts are optional, because sudo accepts unknown names and one rule may serve hosts with different users.
+    // A missing user or group is not an error, because sudo accepts unknown names and the same rule may be deployed to
+    // hosts with different users.
     needs: ({ planned, isSet }) =>
       isDesiredAbsent(planned)
         ? []

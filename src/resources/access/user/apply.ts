@@ -121,7 +121,8 @@ function buildPasswordCommands(
     return [tools.setPassword(name, `${staysLocked ? "!" : ""}${desiredHash}`)];
   }
   if (desired.locked === null || desired.locked === isLocked) return [];
-  // Removing a bare "!" would leave the field empty, which allows logins without a password.
+  // If the password hash is just "!", replace it with "*" to unlock the account. An empty field would allow logging in
+  // without a password.
   return [
     !desired.locked && hash === "" ? tools.setPassword(name, "*") : tools.setLocked(name, desired.locked),
   ];

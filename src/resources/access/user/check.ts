@@ -71,8 +71,8 @@ export function checkUserPlan({
   prior,
   context,
 }: CheckRequest<UserSettings, UserFacts>): Problems {
-  // When a user is destroyed, its running processes may not be a problem: the service that runs them may be destroyed
-  // first.
+  // Running processes do not necessarily prevent a user from being destroyed, because the service that runs them may be
+  // destroyed first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   const problem = findUserProblem(planned, facts);
   return [
@@ -149,7 +149,8 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
       planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];
   const { uid, home } = diffUserFields(planned, facts);
-  // The removed groups are listed here, because the diff shows only the new list if `groups` was previously unset.
+  // List the groups that the user will leave, because the plan diff does not show them if `groups` was previously
+  // unset.
   const { leaving } = diffUserGroups(planned, facts);
   return [
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),

@@ -29,8 +29,8 @@ export function diffUserFields(
   { database, user }: ExistingUserAccount,
 ): UserFields {
   const home = definiteValue(planned.home);
-  // A new user joins an existing group with the same name, because useradd would fail when it tries to create that
-  // group.
+  // If a group with the new user's name already exists, use it as the primary group. Otherwise useradd would try to
+  // create that group and fail.
   const group = definiteValue(planned.group) ?? (user ? undefined : planned.name);
   return {
     uid: ifDifferent(definiteValue(planned.uid), user?.uid),
@@ -66,7 +66,8 @@ export function diffUserGroups(
 }
 
 /**
- * Checks whether the planned change fails if the user has running processes. See CAVEATS in usermod(8) and userdel(8).
+ * Checks whether the change requires that the user has no running processes. This applies to deleting the user and to
+ * changing the UID or home directory. See CAVEATS in usermod(8) and userdel(8).
  */
 export function isBlockedByProcesses(planned: Planned<UserSettings>, account: ExistingUserAccount): boolean {
   const { uid, home } = diffUserFields(planned, account);

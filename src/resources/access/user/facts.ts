@@ -27,8 +27,8 @@ import shadowLibrary from "./shadow.sh";
 
 export interface ShadowEntry {
   /**
-   * The password hash without the `!` lock prefix, or an empty string if the user has none. If the step does not manage
-   * the password, the placeholder `x` is returned so that the hash stays on the host.
+   * The password hash without the `!` lock prefix, or an empty string if no password is set. If the step does not
+   * manage the password, this is the placeholder `x`, so that the real hash never leaves the host.
    */
   readonly hash: string;
   readonly isLocked: boolean;
@@ -39,19 +39,26 @@ export interface ShadowEntry {
 export interface UserFacts {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
-  /** The user's shadow(5) entry. It is only read if a setting depends on it. */
+  /**
+   * The user's /etc/shadow entry. It is only fetched if the step manages the password, the lock status or the expiry
+   * date.
+   */
   readonly shadow: ShadowEntry | undefined;
   /** Whether the desired login shell is missing or not executable on the host. */
   readonly lacksShell: boolean;
-  /** The shells that /etc/shells lists. They are only read if the desired shell is missing. */
+  /**
+   * The shells in /etc/shells, which are used for "did you mean" suggestions. They are only fetched if the desired
+   * shell is missing.
+   */
   readonly shells: readonly string[];
   /**
-   * One of the user's running processes, such as `812 (nginx)`. It is only read if a process would block the change.
+   * The PID and name of one of the user's running processes, such as `812 (nginx)`. It is only looked up if running
+   * processes would block the change.
    */
   readonly process?: string;
   /**
-   * Whether sshd runs without PAM, in which case it rejects the keys of a locked account. It is only set in a plan that
-   * locks the account.
+   * Whether sshd runs without PAM, in which case it rejects SSH keys for locked accounts. This is only checked when a
+   * plan locks the account.
    */
   readonly sshdLacksPam?: boolean;
 }
@@ -60,7 +67,10 @@ export type UserQueryKey = {
   readonly name: string;
   readonly groups: readonly string[];
   readonly shell: string | null;
-  /** The parts of the user's shadow(5) entry that the query returns from the host. */
+  /**
+   * How much of the user's /etc/shadow entry to fetch: nothing, the lock status and expiry date, or the password hash
+   * as well.
+   */
   readonly shadow: "nothing" | "status" | "hash";
 };
 
@@ -138,8 +148,8 @@ function parseShadow(line: string): readonly [string, ShadowEntry] {
 }
 
 /**
- * Finds a running process of the user. Like usermod(8), it skips processes with a different root directory, because a
- * UID in a container does not refer to the host's user.
+ * Looks for a running process that belongs to the user. Like usermod(8), it skips processes with a different root
+ * directory, because the same UID in a container is a different user.
  */
 const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -164,8 +174,8 @@ done`,
 const noPamMarker = "no PAM\n";
 
 /**
- * A script that prints a marker if sshd does not use PAM. An sshd that was built without PAM omits `UsePAM` from its
- * settings.
+ * A script that prints "no PAM" if sshd does not use PAM. It tests for `usepam yes`, because `sshd -T` omits the option
+ * entirely if sshd was built without PAM.
  */
 const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
   case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
@@ -176,8 +186,8 @@ export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
     const { facts, settings, purpose } = request;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
-    // The PAM check can be skipped if processes are queried. It only matters for the user that Conn3x logs in as, and
-    // that user's running processes would block the change anyway.
+    // Only one of the two queries needs to run. The PAM check only matters for the SSH user, and that user always has
+    // running processes, which would block the change anyway.
     return processFollowUp.buildProbe(request) ?? (locks ? { type: "script", script: pamQuery } : undefined);
   },
   parse: ({ response, facts }) =>

@@ -1,5 +1,5 @@
 /**
- * @module Rejects a home directory that another user could have prepared, because files such as `.profile` and
+ * @module Rejects a home directory that another user could have tampered with, because files such as `.profile` and
  * `.ssh/authorized_keys` control access to the account. It also refuses to move or delete a home directory that another
  * account uses.
  */
@@ -9,12 +9,12 @@ const reason =
   "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
 
 /**
- * Returns a script that fails if an untrusted user could create or replace the home directory, which need not exist
- * yet. Only root and the account itself are trusted. As an exception, an existing directory with another owner is
- * accepted if its parents are trusted and it is not world-writable.
+ * Returns a script that fails if an untrusted user could create or replace the home directory. The only trusted users
+ * are root and the user being managed. An existing directory with a different owner is still accepted if it is not
+ * world-writable and only trusted users can modify its parent directories.
  *
- * @param home a path, or a shell word that expands to one
- * @param uid the account's UID, if it is known
+ * @param home a path, or a shell expression that expands to a path; the directory does not have to exist yet
+ * @param uid the managed user's UID, if it is known
  */
 export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
 ${walkFunctions}
@@ -30,12 +30,12 @@ esac || c3x_refuse ${reason}
 ) || exit`;
 
 /**
- * Returns a script that fails if the user's home directory is or contains the home directory of another local account.
- * Moving or deleting it would also affect that account's files and SSH keys (deric/puppet-accounts#84). The script
- * reads passwd(5) itself, because an earlier step of the same batch may have changed it.
+ * Returns a script that fails if another local account shares the user's home directory or has its home inside it.
+ * Moving or deleting the directory would also affect that account's files and SSH keys (deric/puppet-accounts#84). The
+ * script rereads /etc/passwd, because an earlier step may have just changed it.
  *
- * @param onlyIfOwned whether to skip the check if the user does not own the directory, because the host's tools would
- *   not touch it
+ * @param onlyIfOwned whether to skip the check if the user does not own the directory, in which case it is not moved or
+ *   deleted anyway
  */
 export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: boolean): Script =>
   script`if [ -d ${home} ]${onlyIfOwned ? script` && [ "$(stat -c %u ${home})" = ${uid} ]` : script``}; then

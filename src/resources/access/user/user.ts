@@ -94,9 +94,9 @@ export const userKind = defineStep({
 });
 
 /**
- * Decides whether the account data that was read earlier is still valid when several users are applied in one batch.
- * Returns that data, or undefined if the host must be read again. On hosts without useradd(8), Conn3x allocates UIDs
- * itself and needs fresh data for each user.
+ * Returns the cached account data if it is still valid after the earlier users in the same batch have been applied.
+ * Returns undefined if the host must be queried again. On hosts without useradd(8), Conn3x allocates UIDs itself and
+ * therefore needs fresh data for each user.
  */
 function predictFacts({
   step: { desired, found },

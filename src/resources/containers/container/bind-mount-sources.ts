@@ -51,7 +51,10 @@ export function listContainerHostPaths({
   return [...volumes.map((volume) => volume.split(":")[0]!), ...options.flatMap(inOption)];
 }
 
-/** Returns the paths that the `local` driver of a volume passes to mount(2). */
+/**
+ * Returns the host paths in a volume's driver options, such as `device`. The `local` volume driver passes them to
+ * mount(2).
+ */
 export function listVolumeHostPaths(
   options: Readonly<Record<string, string | null>> | null,
 ): readonly string[] {

@@ -27,8 +27,8 @@ import {
 import engineLibrary from "./engine.sh";
 
 /**
- * The supported container engines. The type is `string` rather than a union because the engine in an import ID is not
- * validated.
+ * The supported container engines. The type is `string` instead of a union so that it also covers unvalidated engine
+ * names from import IDs.
  */
 const engines: readonly string[] = ["podman", "docker"];
 
@@ -79,22 +79,22 @@ export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>
 });
 
 /**
- * Validates the keys of a map of variables, labels or options. Returns an error message, or undefined if all keys are
- * valid.
+ * Validates the keys in a map of environment variables, labels or driver options. Returns an error message, or
+ * undefined if all keys are valid.
  */
 export const checkMapKeys = (map: Readonly<Record<string, string>>): string | undefined =>
   Object.keys(map).every((key) => /^\w[\w./[\]-]*$/.test(key))
     ? undefined
     : "must have keys that contain only letters, digits and the characters `_./[]-`";
 
-/** Formats each known entry of a map as `KEY=VALUE`. */
+/** Formats the entries of a map as `KEY=VALUE` strings, skipping values that are unknown until apply. */
 export const formatAssignments = (map: Plain | undefined): readonly string[] =>
   knownEntries(map).map((entry) => entry.join("="));
 
 export const hasSameEntries = (a: Plain, b: Plain): boolean =>
   formatAssignments(a).join("\0") === formatAssignments(b).join("\0");
 
-/** Creates an operation that runs a script of container engine commands. */
+/** Creates an operation that runs a script of Podman or Docker commands on the host. */
 export const engineOperation = (purpose: string, text: Script, advice?: string): ScriptOperation => ({
   do: "script",
   dedicatedChannel: true,
@@ -116,8 +116,8 @@ export interface InspectOutput {
 }
 
 /**
- * Returns a hook that reports a failed read. If both Podman and Docker are installed, the plan only warns, because
- * `engine` may be set to a value that is unknown until apply.
+ * Returns an error handler for a failed Podman or Docker query. If the query failed because both engines are installed,
+ * the plan only shows a warning, because the `engine` setting may not be known until apply.
  */
 export const reportEngineFailure =
   (noun: string) => (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">) =>
@@ -130,8 +130,8 @@ export const reportEngineFailure =
     );
 
 /**
- * The character that `c3x_inspect` prints between the engine's JSON and its error output. JSON escapes control
- * characters, so it never contains this one.
+ * The separator that the shell function `c3x_inspect` prints between the stdout and stderr of Podman or Docker. It is a
+ * control character, so it cannot appear unescaped in the JSON on stdout.
  */
 const stderrSeparator = "\x1e";
 

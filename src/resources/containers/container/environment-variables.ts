@@ -9,9 +9,10 @@ import { containsNewline } from "./schema.ts";
 import type { ContainerSpec } from "./settings-label.ts";
 
 /**
- * Returns a subshell that runs the engine's `create` command with the step's variables.
+ * Returns a script that runs `podman create` or `docker create` in a subshell and passes it the container's environment
+ * variables.
  *
- * @param create builds the command from the options that pass the variables
+ * @param create a function that builds the command, given the `--env` and `--env-file` options
  */
 export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
   const [plain, secrets] = [knownEntries(spec.environment), knownEntries(spec.secret_environment)];

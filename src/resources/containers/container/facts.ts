@@ -76,9 +76,14 @@ export interface ContainerFacts {
   readonly previous?: InspectedContainer | undefined;
   /** The configured images, and the images that the existing containers use. */
   readonly images: readonly InspectedImage[];
-  /** The unit file and the secrets file. They are read only if the step sets `quadlet`. */
+  /**
+   * The contents of the Podman quadlet's unit file and secrets file. They are only fetched if the step sets `quadlet`.
+   */
   readonly quadlet?: { readonly unit: TextFile; readonly secrets: TextFile };
-  /** The output lines of {@link prerequisiteQuery}, which runs only before a change. */
+  /**
+   * The results of the host checks in {@link prerequisiteQuery}, such as which networks exist. The checks only run
+   * before the container is changed.
+   */
   readonly prerequisites?: readonly string[];
 }
 
@@ -87,7 +92,7 @@ export type ContainerQueryKey = InspectQueryKey & {
   readonly isQuadlet: boolean;
 };
 
-/** Returns the temporary name of the old container during a replacement. */
+/** Returns the temporary name that an existing container is given while it is being replaced. */
 export const previousName = (name: string): string => `${name}.conn3x-old`;
 
 /** Returns the paths of a quadlet's unit file and secrets file. */
@@ -162,7 +167,8 @@ export const prerequisiteQuery: FollowUpHooks<ContainerSettings, ContainerFacts>
       ...(knownStrings(networks).length > 0
         ? [script`${engine} network ls --format 'network {{.Name}}' || exit`]
         : []),
-      // The check is reliable only as root, because Docker's daemon can access paths that its users cannot.
+      // Only check for missing bind mount paths when running as root, because the Docker daemon can access paths that
+      // an unprivileged user cannot.
       ...paths.map((path) => script`if [ -O / ] && [ ! -e ${path} ]; then printf 'missing %s\n' ${path}; fi`),
       ...(quadlet ? [raw("if [ -O / ]; then echo root; fi"), probeSystemdFiles(`${name}.service`)] : []),
     ];

@@ -40,7 +40,10 @@ import {
   toEngineSubject,
 } from "./engine.ts";
 
-/** Declares a map setting that ignores additional entries on the host, because engines and Compose add their own. */
+/**
+ * Declares a map setting, such as `labels`, for which extra entries on the host are not drift. Podman, Docker and
+ * Compose add entries of their own.
+ */
 const partialMapSetting = (description: string) =>
   stringMap({
     optional: true,
@@ -86,13 +89,13 @@ interface NetworkOrVolumeKind<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
   readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
-  /** Returns the arguments of the engine's `create` command, except for options and labels. */
+  /** Returns the arguments for `network create` or `volume create`, excluding `--opt` and `--label`. */
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
   /**
    * Returns a script that prints one line for each reason why deletion is unsafe, such as a volume that contains data.
-   * It does not need to check for attached containers, which the shared code does.
+   * The caller already checks for attached containers.
    */
   readonly listRemovalBlockers?: (engine: string, name: string) => Script;
 }
@@ -182,7 +185,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: N
   };
 }
 
-/** Returns the settings read from the host, without any options and labels that are not in the configuration. */
+/**
+ * Returns the actual settings of a network or volume for drift detection. Options and labels that are not in the
+ * configuration are left out.
+ */
 function selectComparedValues<S>(
   settings: Planned<NetworkOrVolumeSettings>,
   { settings: found }: NetworkOrVolumeFacts<S>,

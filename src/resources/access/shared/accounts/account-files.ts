@@ -63,8 +63,8 @@ const addGroup = (name: string, gid: number): Script =>
   lines([addEntry("gshadow", name, "!::"), addEntry("group", name, `x:${gid}:`)]);
 
 /**
- * Returns the lowest ID that is not in use as a UID or GID. The search starts at the same number as in BusyBox's
- * adduser.
+ * Returns the lowest ID that is not in use as a UID or GID. As in BusyBox's adduser, the search starts at 100 for
+ * system accounts and at 1000 otherwise.
  */
 function findFreeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
   const taken = new Set([
@@ -99,8 +99,8 @@ function addUser(user: NewUser, database: AccountDatabase): Script {
 }
 
 /**
- * Returns a script that runs `work` in the parent of a home directory, where the home is `./$c3x_name`. It fails if
- * users other than root can modify the parent.
+ * Returns a script that changes to the parent of a home directory and runs the script `work`, which can refer to the
+ * home directory as `./$c3x_name`. It fails if non-root users can modify the parent directory.
  */
 const runInHomeParent = (home: string, parents: boolean, work: Script): Script => script`( set +e
 ${enterParentDirectory(home, false, parents)}
@@ -123,8 +123,8 @@ find . -depth -exec chown -h ${owner} {} +`,
   )}`;
 
 /**
- * Returns a script that runs `work` only if the user owns its home directory. This protects shared homes such as `/`
- * and `/var/empty`.
+ * Wraps the script `work` so that it runs only if the user owns their home directory. This protects shared home
+ * directories such as `/` and `/var/empty`.
  */
 const runIfUserOwnsHome = ({ home, uid }: User, work: Script): Script =>
   script`if [ -d ${home} ] && [ ! -L ${home} ] && [ "$(stat -c %u ${home})" = ${uid} ]; then
@@ -132,9 +132,9 @@ ${work}
 fi`;
 
 /**
- * Returns a script that exits unless the home directory can be moved to the working directory with an atomic rename(2),
- * which requires the same mount and the same Btrfs subvolume. Otherwise `mv` would copy and delete each file, which is
- * open to a symlink attack by the user.
+ * Returns a script that fails unless the home directory is on the same mount and Btrfs subvolume as the current
+ * directory, so that it can be moved atomically. Otherwise `mv` would copy and delete each file, which would be
+ * vulnerable to a symlink attack by the user.
  */
 const requireSameFileSystem = (
   home: string,

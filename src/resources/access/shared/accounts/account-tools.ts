@@ -1,6 +1,6 @@
 /**
- * @module Defines the interface for changing users and groups. It is implemented with shadow-utils and with direct file
- * edits.
+ * @module Defines the interface for managing users and groups. One implementation calls shadow-utils programs such as
+ * useradd, and the other edits files such as /etc/passwd directly.
  */
 
 import {
@@ -33,9 +33,9 @@ export interface NewUser extends UserFields {
 
 /** Builds the shell scripts that change users and groups. All scripts are run under `set -e`. */
 export interface AccountTools {
-  /** The definitions of the shell functions that the other scripts call. */
+  /** The shell helper functions that must be defined before any of the user and group scripts run. */
   readonly prologue: Script;
-  /** A shell word that expands to the default parent directory of new home directories. */
+  /** A shell expression that expands to the base directory for new home directories, such as `/home`. */
   readonly homeBase: Script;
   /**
    * Returns a script that creates an unlocked user without a password (`*`). If `gid` is unset, it also creates a group
@@ -44,9 +44,7 @@ export interface AccountTools {
   addUser(user: NewUser, database: AccountDatabase): Script;
   changeUser(user: User, fields: UserFields, movesHome: boolean): Script;
   deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script;
-  /**
-   * Returns a script that sets the password field of shadow(5). The value never appears in the arguments of a process.
-   */
+  /** Returns a script that sets a user's password hash in /etc/shadow without exposing the hash in the process list. */
   setPassword(name: string, field: string): Script;
   setLocked(name: string, isLocked: boolean): Script;
   /**

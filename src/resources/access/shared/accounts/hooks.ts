@@ -1,4 +1,4 @@
-/** @module Provides the hooks that the `user` and `group` kinds share. */
+/** @module Provides the lifecycle hooks that the `user` and `group` resource types share. */
 
 import {
   type AccountDatabase,
@@ -13,8 +13,8 @@ import type { AccountTools } from "./account-tools.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 
 /**
- * The subset of the plan diff API that is needed to plan host-assigned account settings, such as the UID. `N` is the
- * union of the names of those settings.
+ * The plan diff methods that are needed to plan values that the host assigns, such as a UID. `N` is a union of setting
+ * names, such as `"uid" | "home"`.
  */
 interface AccountDiff<N> {
   get(name: "state"): Plain;
@@ -49,8 +49,8 @@ type AccountReadFailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "
 };
 
 /**
- * Returns a `read.onFailure` hook that refuses to change an account that could not be read. The hook reports nothing
- * during planning, or when a step with `state = "absent"` is removed.
+ * Returns an error handler that fails the apply if a user or group could not be read from the host. The failure is
+ * ignored during planning, and when a step with `state = "absent"` is destroyed.
  */
 export const refuseUnreadableAccount =
   (noun: "user" | "group") =>

@@ -24,8 +24,8 @@ const toUserOptions = ({ uid, gid, comment, home, shell }: UserFields): readonly
 ];
 
 /**
- * Returns a script that fails if other users can modify the path to a home directory. shadow-utils accesses the home by
- * path, and follows symbolic links in its parent directories.
+ * Returns a script that fails if other users can modify the path to a home directory. The check is needed because
+ * useradd, usermod and userdel follow symbolic links in that path.
  */
 const checkHome = (home: string): Script => script`( set +e
 ${walkFunctions}
@@ -47,16 +47,14 @@ exit 1
 ) || exit`;
 
 /**
- * The exit status with which usermod(8) reports that it could not move the home directory. It has already updated
- * /etc/passwd at that point.
+ * The exit status of usermod(8) if it fails to move the home directory. By then, it has already updated /etc/passwd.
  */
 const homeMoveFailedStatus = 12;
 
 /**
- * Returns a script that creates the parent of the new home directory, as `useradd -m` does, and runs `usermod -m`. If
- * the move fails, the old path is restored in /etc/passwd, because the next apply would otherwise see no change and
- * leave the data behind. The location is checked again, because a new parent directory inherits a default ACL
- * regardless of the umask.
+ * Returns a script that moves a home directory with `usermod -m`, after creating the new parent directory if necessary.
+ * The new location is checked again, because the parent may inherit a permissive default ACL. If the move fails, the
+ * old path is restored in /etc/passwd so that the next apply retries the move.
  */
 const moveHome = (name: string, from: string, to: string, usermod: Script): Script =>
   script`[ ! -d ${from} ] || (umask 022 && mkdir -p -- ${posix.dirname(to)}) || exit

@@ -3,14 +3,20 @@
  * all of them.
  */
 
-/** Signature algorithms that OpenSSH accepts in place of a key type: `sshkey_read` in sshkey.c. */
+/**
+ * Maps signature algorithm names to key types. OpenSSH accepts these names in place of a key type (see `sshkey_read` in
+ * sshkey.c).
+ */
 const algorithmTypes = new Map([
   ["rsa-sha2-256", "ssh-rsa"],
   ["rsa-sha2-512", "ssh-rsa"],
   ["webauthn-sk-ecdsa-sha2-nistp256@openssh.com", "sk-ecdsa-sha2-nistp256@openssh.com"],
 ]);
 
-/** Names that OpenSSH also accepts inside the encoded key, in either case: `sshkey_type_from_name`. */
+/**
+ * The short key type names that OpenSSH also accepts inside a base64-encoded key. They are case-insensitive (see
+ * `sshkey_type_from_name` in sshkey.c).
+ */
 const shortNames = new Map([
   ["RSA", "ssh-rsa"],
   ["DSA", "ssh-dss"],
@@ -65,8 +71,8 @@ function encodeField(field: string): Buffer {
 const stripTrailingNul = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
 
 /**
- * Removes redundant leading zeros from an `mpint`. One zero is kept before a byte whose high bit is set (RFC 4251,
- * section 5).
+ * Removes redundant leading zeros from an SSH multiple-precision integer (`mpint`). One zero is kept if the next byte
+ * has its high bit set (RFC 4251, section 5).
  */
 function stripLeadingZeros(integer: string): string {
   let start = 0;

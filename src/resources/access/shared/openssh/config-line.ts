@@ -18,8 +18,8 @@ export const startsBlock = (option: OpensshOption | undefined): boolean =>
   option?.keyword === "host" || option?.keyword === "match";
 
 /**
- * Splits a setting into one option value per line. HCL's `true` and `false` arrive as strings, and are converted to
- * `yes` and `no`.
+ * Splits a multi-line setting into a list of OpenSSH option values, one per line. The strings `true` and `false`, which
+ * come from HCL booleans, are converted to `yes` and `no`.
  */
 export const splitOptionValues = (text: string): readonly string[] =>
   text

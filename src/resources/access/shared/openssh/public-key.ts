@@ -19,11 +19,11 @@ export interface KeyLine {
 const fieldPattern = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 
 /**
- * Parses a line that contains a public key. Returns undefined for a comment, or if the first fields contain no complete
- * key.
+ * Parses a line from an `authorized_keys`, `known_hosts` or `.pub` file. Returns undefined if the line is a comment or
+ * does not contain a valid public key.
  */
 export function parseKeyLine(wholeLine: string): KeyLine | undefined {
-  // sshd reads a line up to its first NUL.
+  // sshd ignores everything after the first NUL character in a line.
   const line = wholeLine.split("\0", 1)[0]!;
   if (isBlankOrComment(line)) return undefined;
   const before: string[] = [];

@@ -41,14 +41,17 @@ import homeFileLibrary from "./home-file.sh";
 export interface SshFile extends TextFile {
   /** The absolute path of the file, or undefined if the user or the home directory does not exist. */
   readonly path: string | undefined;
-  /** The user's home path, for error messages. It is only set if the user exists but the home directory does not. */
+  /** The path of the user's home directory if that directory does not exist. It is used in error messages. */
   readonly missingHome?: string;
   /** The UID and GID of the user whose `~/.ssh` directory contains the file. */
   readonly account?: { readonly owner: string; readonly group: string };
   readonly lines: readonly TextLine[];
 }
 
-/** The settings that select an OpenSSH file. Unknown values are treated as unset. */
+/**
+ * The settings that determine which OpenSSH file a step edits. Values that are unknown until apply are treated as
+ * unset.
+ */
 export type SshFileLocation = {
   readonly user?: MaybeUnknown<string> | null;
   readonly path?: MaybeUnknown<string> | null;
@@ -101,7 +104,10 @@ export const expandHome = (id: string): string =>
 /** The definitions of the shell functions that read an OpenSSH file. */
 export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFileLibrary)]);
 
-/** Returns a script that prints an OpenSSH file as the sections that {@link parseSshFile} reads. */
+/**
+ * Returns a script that prints an OpenSSH file, such as `authorized_keys`, in the format that {@link parseSshFile}
+ * expects.
+ */
 export function buildSshFileQuery(location: string): Script {
   const parts = splitHomeLocation(location);
   return parts
@@ -133,7 +139,7 @@ function parseHomeFile(record: Sections): ReadResult<SshFile> {
   };
 }
 
-/** Parses the output of one `c3x_print_text_file` call. */
+/** Parses the contents and metadata of an OpenSSH file from the output of the shell function `c3x_print_text_file`. */
 export function parseFile(
   record: Sections,
   path: string,
@@ -156,8 +162,8 @@ export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown
   !value && state !== "absent";
 
 /**
- * Returns the lock key that serialises all edits of OpenSSH files on a host. There is a single key, because the path
- * behind `~USER` is unknown until the host is read.
+ * Returns the lock key that serialises all edits to OpenSSH files on a host. All files share one lock, because a path
+ * such as `~alice/.ssh/config` cannot be resolved until the host has been queried.
  */
 export const sshFilesLock = (): string => "/~/.ssh";
 
@@ -206,7 +212,7 @@ if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; f
   dedicatedChannel: false,
 });
 
-/** Returns the lines with `texts` inserted at `index`, which defaults to the end of the file. */
+/** Returns a copy of a file's lines with new lines inserted at `index`. By default, they are appended. */
 export function insertLines(
   old: readonly TextLine[],
   texts: readonly string[],
