@@ -157,14 +157,13 @@ async function createOfferStages(
       notes.push("the SSH agent has none of the configured keys");
     return offers;
   });
-  const asOne = { asOne: true } as const;
   const passwords = passwordOffers(login, notes);
   return [
     ...(named === undefined
       ? []
       : [keyStage(`key ${named.label}`, async () => createOffers(named.key, `key ${named.label}`))]),
     ...(login.identitiesNamed ? fileStages : []),
-    ...(agent === undefined ? [] : [{ ...agentStage, ...asOne }]),
+    ...(agent === undefined ? [] : [{ ...agentStage, isReportedAsGroup: true }]),
     ...(login.identitiesNamed ? [] : fileStages),
     keyStage("other signatures", async () => fallbackOffers),
     ...passwords.map(
@@ -172,7 +171,7 @@ async function createOfferStages(
         method: offer.method,
         label: offer.label,
         find: async () => [offer],
-        ...asOne,
+        isReportedAsGroup: true,
       }),
     ),
   ];

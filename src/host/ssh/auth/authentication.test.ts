@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { loadEffectiveLogin } from "../config/effective-login.ts";
+import { resolveLogin } from "../login/resolve-login.ts";
+import { createAuthentication } from "./authentication.ts";
+
+/** Returns the advice for a failed login with an agent that cannot be contacted. */
+async function adviceForMethods(methods: readonly string[]): Promise<string | undefined> {
+  const login = await loadEffectiveLogin(resolveLogin({ address: "192.0.2.1", sshConfigFile: "none" }));
+  const authentication = await createAuthentication({
+    ...login,
+    identityFiles: [],
+    agentSocket: "/nonexistent/agent",
+  });
+  await authentication.next(methods, false);
+  return authentication.refusalError().advice;
+}
+
+test("contacts the SSH agent if the host accepts public keys", async () => {
+  expect(await adviceForMethods(["publickey"])).toContain("agent: it cannot be reached");
+});
+
+test("does not contact the SSH agent if the host accepts only passwords", async () => {
+  expect(await adviceForMethods(["password"])).toContain("agent: the host does not accept publickey");
+});
