@@ -123,16 +123,19 @@ const examples = [
   "select-hosts-and-steps",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
 
-test.each(examples)("example $index in $name.md is valid and formatted", async ({ name, index, example }) => {
-  const directory = join(workspace, `${name}-${index}`);
-  const configuration = example.startsWith("step")
-    ? `circuit "web" {\nhosts = { web1 = "10.0.1.5" }\n${example}}\n`
-    : example.replace("~/.ssh/config", "ssh_config");
-  write(join(directory, "main.circuit.hcl"), configuration);
-  write(join(directory, "inventory"), "web1\n");
-  write(join(directory, "ssh_config"), "Host web1\n");
-  write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
-  const { status, stdout, stderr } = await program.run(["validate"], { cwd: directory });
-  expect(status, stdout + stderr).toBe(0);
-  expect(formatText(example)).toBe(example);
-});
+test.each(examples)(
+  "example $index of the guide $name is valid and formatted",
+  async ({ name, index, example }) => {
+    const directory = join(workspace, `${name}-${index}`);
+    const configuration = example.startsWith("step")
+      ? `circuit "web" {\nhosts = { web1 = "10.0.1.5" }\n${example}}\n`
+      : example.replace("~/.ssh/config", "ssh_config");
+    write(join(directory, "main.circuit.hcl"), configuration);
+    write(join(directory, "inventory"), "web1\n");
+    write(join(directory, "ssh_config"), "Host web1\n");
+    write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
+    const { status, stdout, stderr } = await program.run(["validate"], { cwd: directory });
+    expect(status, stdout + stderr).toBe(0);
+    expect(formatText(example)).toBe(example);
+  },
+);
