@@ -1,4 +1,6 @@
-/** @module Derives the current values of a container's settings from the engine's `inspect` output. */
+/**
+ * @module Derives the current values of a container's settings from the output of `podman inspect` or `docker inspect`.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -84,7 +86,7 @@ export function readDefinition(
     ),
     user: user[0] ?? "",
     options,
-    // Skip the restart policy for a quadlet, because systemd handles its restarts.
+    // Skip the restart policy if the container is a Podman quadlet, because systemd handles its restarts.
     ...(!quadlet && { restart: container.HostConfig.RestartPolicy?.Name || "no" }),
   };
 }
@@ -154,14 +156,16 @@ function readNetworks(
   return connected.length === 0 ? ["none"] : connected;
 }
 
-/** Checks whether a mount is an anonymous volume, which the engine creates for a VOLUME instruction of the image. */
+/**
+ * Checks whether a mount is an anonymous volume, which Docker or Podman creates for a VOLUME instruction in the image.
+ */
 export const isAnonymousVolume = ({ Name = "" }: InspectedMount): boolean => /^[0-9a-f]{64}$/.test(Name);
 
 const engineVariablePattern = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
 
 /**
- * Infers the settings of a container that was not created by Conn3x, by subtracting the defaults of its image.
- * `options` stays empty, because extra options cannot be distinguished from the engine's defaults.
+ * Infers the settings of a container that was created outside Conn3x, by ignoring values that come from its image.
+ * `options` stays empty, because extra command-line options cannot be told apart from Docker or Podman defaults.
  */
 function inferCreationRecord(
   { Config, HostConfig, Mounts }: InspectedContainer,

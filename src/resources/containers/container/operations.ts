@@ -132,8 +132,8 @@ const pullImage = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Op
     : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];
 
 /**
- * Returns the operation that creates or replaces the container. If drift in `environment` is ignored, the plan contains
- * placeholders for undeclared variables, so their real values are copied from the old container.
+ * Returns the operation that creates or replaces the container. If drift in `environment` is ignored, variables that
+ * are not in the configuration must be kept. The plan hides their values, so they are copied from the old container.
  */
 function createContainer(spec: ContainerSpec, facts: ContainerFacts): Operation {
   const present = facts.container && readEnvironment(facts.container);

@@ -28,7 +28,7 @@ const escapeExpansions = (text: string): string => text.replace(/[%$]/g, "$&$&")
  */
 const quoteUnitWord = (text: string): string => (/^[\w@+=:,./-]+$/.test(text) ? text : JSON.stringify(text));
 
-/** Renders the quadlet's unit file, which contains no secrets. */
+/** Renders the `.container` unit file from which systemd runs the container. Secrets are stored in a separate file. */
 export function renderQuadlet(
   settings: Pick<ContainerSpec, "name" | (typeof creationSettings)[number] | "isUserSet">,
 ): string {

@@ -20,12 +20,15 @@ import {
 import { checkMapKeys, engineSettings, hasSameEntries } from "./engine.ts";
 import { checkImage, checkPortMapping, checkVolume, expandPorts, normalizeVolume } from "./syntax.ts";
 
-/** Checks whether a value contains a line break, which a file for `--env-file` cannot represent. */
+/**
+ * Checks whether a value contains a line break. Such a value cannot be passed to Docker or Podman with `--env-file`.
+ */
 export const containsNewline = (value: string): boolean => /[\r\n]/.test(value);
 
 /**
- * Variables that change the behaviour of the engine's process. Sources: sh(1), bash(1), ld.so(8), the list of unsafe variables
- * in glibc, Go's `runtime` and `crypto/x509`, podman(1), docker(1), and the programs that the engines start.
+ * Matches environment variables that affect the `podman` or `docker` command itself, or the programs that it starts.
+ * The names come from sh(1), bash(1), ld.so(8), glibc's list of unsafe variables, Go's `runtime` and `crypto/x509`,
+ * podman(1) and docker(1).
  */
 const engineVariables = [
   /^(?:PATH|CDPATH|IFS|ENV|HOME|USER|LOGNAME|SHELL|SHELLOPTS|PS4|PWD|TERM|TMP|TEMP|TMPDIR|TZ|TZDIR)$/,
@@ -57,7 +60,9 @@ export const allowReplaceablePaths = bool({
     "Whether to allow a host path in a directory that other users can modify, such as a home directory. Those users could replace the path with a symbolic link, and so make the engine mount any directory of the host at the next start. Defaults to `false`, which makes such a path an error when the step runs as root.",
 });
 
-/** The settings that a container is created from. */
+/**
+ * The names of the settings that are fixed when a container is created. Changing any of them recreates the container.
+ */
 export const creationSettings = [
   "image",
   "command",
@@ -71,7 +76,10 @@ export const creationSettings = [
   "options",
 ] as const;
 
-/** Matches the engine options that would conflict with a dedicated setting. */
+/**
+ * Matches command-line flags that are not allowed in `options` because Conn3x sets them itself, such as `--publish` for
+ * `ports`.
+ */
 const reservedOptionPattern = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
 
 function checkOption(option: string): string | undefined {
@@ -83,7 +91,8 @@ function checkOption(option: string): string | undefined {
 }
 
 /**
- * The supported restart policies. The type is `string` rather than a union because an engine may report other policies.
+ * The supported restart policies. The type is `string` rather than a union because Docker or Podman may report other
+ * policies.
  */
 const restartPolicies: readonly string[] = ["no", "on-failure", "always", "unless-stopped"];
 

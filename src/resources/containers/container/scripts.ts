@@ -28,8 +28,8 @@ export const removeScript = (facts: ContainerFacts, name: string): Script =>
   script`${stopScript(facts, name)} && ${facts.engine} rm -f ${name} >/dev/null`;
 
 /**
- * Explains the exit statuses of the start and replace scripts. Their output is hidden if a setting is sensitive, so the
- * status has to identify the stage that failed.
+ * The help text that explains the exit codes when a container fails to start. Error output is hidden if a setting is
+ * sensitive, so the exit code may be the only clue to the cause.
  */
 export const exitStatusAdvice =
   "Exit status 3 means that the engine rejected the settings. Status 4 means that the container failed to start, for example because a port is in use or the program is missing. Status 5 means that the container exited within one second.";

@@ -1,10 +1,10 @@
 /**
- * @module Stores the settings that a container was created with in one of its labels.
+ * @module Records a container's original settings in a container label, so that later runs can detect changes.
  *
- * The output of `inspect` mixes the settings with defaults from the engine, the image and `containers.conf`, and the
- * mix varies between versions. Other tools try to separate them, and recreate containers on every run when they guess
- * wrong. The recorded settings cannot change during the lifetime of a container, so the label stays accurate. It does
- * not contain the values of environment variables.
+ * The output of `inspect` mixes these settings with defaults from Docker or Podman, the image and `containers.conf`,
+ * and it varies between versions. Other tools guess which values are defaults, and recreate containers on every run
+ * when they guess wrong. The label stays accurate because these settings cannot change after creation. It never
+ * contains the values of environment variables.
  */
 
 import { type Desired, knownEntries, knownStrings } from "../../framework/index.ts";
@@ -26,8 +26,8 @@ const recordedSettings = [
 ] as const;
 
 /**
- * The settings that a container was created with, each as a list. A map is represented by its keys, and `user` by at
- * most one element.
+ * The settings that a container was created with, as recorded in its label. Each one is stored as a list of strings.
+ * For maps such as `environment`, only the keys are stored. The `user` list has zero or one element.
  */
 export type ContainerSettingsLabel = Readonly<Record<(typeof recordedSettings)[number], readonly string[]>>;
 

@@ -10,7 +10,10 @@ export const checkImage = (image: string, show: Show): string | undefined =>
     ? undefined
     : `must have the form [REGISTRY/]NAME[:TAG][@sha256:DIGEST] with a lowercase name${show(`, not "${image}"`)}`;
 
-/** Normalises an image reference. The result has no Docker Hub prefix, and has either a digest or a tag. */
+/**
+ * Normalises an image reference for comparison. For example, `docker.io/library/nginx` becomes `nginx:latest`. The tag
+ * is dropped if there is a digest.
+ */
 export function normalizeImage(image: string): string {
   const name = image.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/, "").replace(/:[^/@]*@/, "@");
   return /:[^/]*$/.test(name) ? name : `${name}:latest`;

@@ -165,7 +165,8 @@ const parsePodmanNetwork = ({
   internal,
   subnets: subnets.map(({ subnet }) => subnet),
   gateways: subnets.flatMap(({ gateway }) => gateway ?? []),
-  // Podman reports these options under different names than it accepts on the command line.
+  // Podman reports these network options under different names, so map them back to the names used in the
+  // configuration.
   options: {
     parent: device,
     "com.docker.network.bridge.name": device,

@@ -44,7 +44,8 @@ export const containerVolumeKind = defineStep({
       labels,
     }),
     flags: ({ desired: { driver } }) => (driver === null ? [] : [`--driver=${driver}`]),
-    // A volume that cannot be listed, for example because it uses another driver, is assumed to contain data.
+    // Only an empty volume may be recreated. If its files cannot be listed, for example with a non-local driver, assume
+    // that it contains data.
     listRemovalBlockers: (
       engine,
       name,

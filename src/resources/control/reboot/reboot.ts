@@ -26,7 +26,10 @@ import {
 } from "../../framework/index.ts";
 import { defaultTimeout, type RebootSettings, rebootSettings } from "./schema.ts";
 
-/** The boot state of a host. The fields are only read immediately before an apply, and are undefined otherwise. */
+/**
+ * The information needed to reboot a host. These fields are fetched just before the step is applied, and are undefined
+ * during a plan or refresh.
+ */
 interface BootFacts {
   readonly bootId?: string;
   readonly isRoot?: boolean;
@@ -35,7 +38,7 @@ interface BootFacts {
 
 const runCondition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
-/** A no-op query. A refresh has nothing to read, because a reboot outside Conn3x does not count as drift. */
+/** A no-op query. There is nothing to refresh, because rebooting the host manually does not count as drift. */
 const emptyBootQuery: FactQuery<BootFacts, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),

@@ -1,10 +1,13 @@
 /** @module Builds the script that requests a URL from the host, using curl(1), GNU wget(1) or BusyBox wget. */
 import { raw, type Script, script } from "../../framework/index.ts";
 
-/** The HTTP status codes that meet the condition if `http_status` is not set. */
+/** The HTTP status codes that a `wait_for` step waits for if `http_status` is not set. */
 export const defaultHttpStatuses = [200];
 
-/** The exit status of {@link buildHttpCheckScript} if the host has no HTTP client. It ends the wait immediately. */
+/**
+ * The exit code that the URL check returns if neither curl nor wget is installed. The step then fails immediately
+ * instead of retrying.
+ */
 export const noHttpClientStatus = 69;
 
 /** The timeout for a single HTTP request, in seconds. */

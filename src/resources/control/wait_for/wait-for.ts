@@ -93,8 +93,8 @@ function buildWaitOperation(desired: DesiredWaitForSettings): Operation {
 }
 
 /**
- * Removes the user information and the query string from a URL, so that credentials do not appear in messages or in the
- * ID.
+ * Removes the user name, password and query string from a URL, so that credentials do not appear in messages or in the
+ * resource ID.
  */
 const redactUrl = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
 
@@ -110,8 +110,8 @@ function describeCondition(desired: DesiredWaitForSettings, absent: boolean): st
 }
 
 /**
- * Builds the probe that succeeds once the wait condition is met. A negated user command runs in a subshell, so that an
- * `exit` in it does not end the script.
+ * Builds the check that is polled until the wait condition is met. With `state = "absent"`, the user's command runs in
+ * a subshell, so that its result can be negated even if it calls `exit`.
  */
 function buildProbe(desired: DesiredWaitForSettings): Probe {
   const { command, path, port, state } = desired;

@@ -26,7 +26,10 @@ ${detectInitSystem}
 ${raw(printFacts)}
 printf 'reboot '; ${detectRebootRequired}`;
 
-/** The query that reads the facts of a host. The step and the data source both use it. */
+/**
+ * The query that gathers host facts, such as the OS and IP addresses. It is shared by the `conn3x_facts` resource and
+ * data source.
+ */
 export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> = {
   subject: () => null,
   buildScript: () => factsScript,
@@ -50,10 +53,11 @@ export const factsKind = defineStep({
   read: {
     query: factsQuery,
     values: ({ facts }) => facts,
-    // Facts are read-only, so the plan must not report them as an existing resource that is being adopted.
+    // Gathering facts does not manage anything on the host, so the plan must not claim that an existing resource is
+    // being adopted.
     isPresent: () => false,
-    // This step changes nothing, so no error is needed here. The framework reports a failed read in its post-apply
-    // check.
+    // Do not report an error here if the facts cannot be read. The framework reads the host again after the apply and
+    // reports the failure then.
     onFailure: () => [],
   },
   plan: { predict: ({ facts }) => facts ?? {}, checksHost: false },

@@ -30,7 +30,7 @@ export function parseNetworkFacts(
       const interfaceAddresses = (byInterface.get(name) ?? []).map(
         ({ address, prefix }) => `${address}/${prefix}`,
       );
-      // Tunnels never report a carrier: their state is "unknown" while they are up.
+      // Tunnel interfaces report the state "unknown" while they are up, so treat that state as up.
       return [
         name,
         {

@@ -70,8 +70,8 @@ const osFamilies: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 /**
- * Checks whether a mount is a FUSE file system of a non-root user. Such a user can give it any device name (`fsname` in
- * mount.fuse3(8)).
+ * Checks whether a mount is a FUSE file system mounted by a non-root user. These mounts are not trusted, because the
+ * user can fake the device name (`fsname` in mount.fuse3(8)).
  */
 const isUserMount = (line: string): boolean =>
   /^[^ ]+ [^ ]+ fuse(?:\.[^ ]*)? [^ ]*\buser_id=[1-9]/.test(line);

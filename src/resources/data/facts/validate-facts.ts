@@ -4,14 +4,19 @@
  */
 import { isIP } from "node:net";
 
-/** Returns whether a string is a name or a version, without characters that are special in a shell, a pattern or a path. */
+/**
+ * Checks whether a string is safe to use as a name or version. Wildcards, slashes, spaces and quotes are not allowed.
+ */
 export const isName = (text: string): boolean => /^\w[\w.+~@!-]*$/.test(text);
 
-/** Returns whether a string is one IP address, without a prefix length or a zone. */
+/** Checks whether a string is a plain IP address, without a prefix length (`/24`) or an IPv6 zone (`%eth0`). */
 export const isAddress = (text: string): boolean => isIP(text) !== 0 && !text.includes("%");
 
-/** Returns the string if it is a name, and otherwise the empty string, which stands for an unknown fact. */
+/**
+ * Returns a name reported by a host if it contains only safe characters. Otherwise, returns an empty string, which
+ * means "unknown".
+ */
 export const nameOrEmpty = (text = ""): string => (isName(text) ? text : "");
 
-/** Returns the string if it is an IP address, and otherwise the empty string. */
+/** Returns the input if it is a valid IP address, or an empty string if it is not. */
 export const addressOrEmpty = (text: string): string => (isAddress(text) ? text : "");

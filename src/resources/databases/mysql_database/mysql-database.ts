@@ -1,5 +1,5 @@
 /**
- * @module The `conn3x_mysql_database` kind, which manages a MySQL or MariaDB database.
+ * @module The `conn3x_mysql_database` step, which manages a MySQL or MariaDB database.
  *
  * It avoids these bugs of similar tools:
  * - The character set of an existing database is ignored.
@@ -56,8 +56,8 @@ import {
 const normaliseCharsetName = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
 /**
- * Declares the `character_set` or `collation` setting. Neither is a computed attribute, because the server changes one
- * when the other is changed, which would invalidate a value kept from the state.
+ * Declares the `character_set` or `collation` setting. They are not marked as computed, because changing one makes
+ * MySQL change the other, so a value carried over from the state would be wrong.
  */
 const charsetSetting = (description: string) =>
   string({

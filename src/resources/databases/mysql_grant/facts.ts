@@ -13,7 +13,7 @@ import type { GrantSettings } from "./schema.ts";
 export interface GrantFacts {
   /** All accounts on the server, as `NAME@HOST`. */
   readonly accounts: readonly string[];
-  /** The privileges that `ALL` expands to on this server, at the level of the grant. */
+  /** The privileges that `GRANT ALL` includes for this grant's scope (server, database or table). */
   readonly all: readonly string[];
   readonly held: readonly string[];
   readonly hasGrantOption: boolean;

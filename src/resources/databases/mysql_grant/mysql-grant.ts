@@ -1,5 +1,5 @@
 /**
- * @module The `conn3x_mysql_grant` kind, which manages an account's privileges on the whole server, a database or a
+ * @module The `conn3x_mysql_grant` step, which manages an account's privileges on the whole server, a database or a
  * table.
  *
  * It avoids these bugs of similar tools:
@@ -28,7 +28,10 @@ import { createServerIdHooks } from "../shared/settings.ts";
 import { type GrantFacts, getGrantLevel, grantFacts, grantIdentity } from "./facts.ts";
 import { type GrantSettings, grantSettings } from "./schema.ts";
 
-/** Formats the grantee as `USER@HOST`. `host` is part of the id, so it is always known when the server is read. */
+/**
+ * Formats the MySQL account as `USER@HOST`. `host` is never an unknown value here, because it is part of the resource
+ * ID.
+ */
 const formatAccountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
   `${user}@${getAccountHost({ host: definiteValue(host) ?? "" })}`;
 
@@ -84,7 +87,8 @@ export const mysqlGrantKind = defineStep({
   import: {
     format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
     parse({ id }) {
-      // The id is split from its end, because a host may have a netmask after a slash.
+      // Split the import ID from the right, because the host part may itself contain a slash, as in
+      // `10.0.0.0/255.0.0.0`.
       const [, grantee = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(id) ?? [];
       const { name, host } = parseAccount(grantee);
       return { user: name, host, database, table };
@@ -92,7 +96,7 @@ export const mysqlGrantKind = defineStep({
   },
 });
 
-/** The names that MariaDB 10.5 and newer report for privileges that have an alias. */
+/** Maps alternative privilege names to the names that MariaDB 10.5 and later report. */
 const aliases = {
   "REPLICATION CLIENT": "BINLOG MONITOR",
   "REPLICATION REPLICA": "REPLICATION SLAVE",

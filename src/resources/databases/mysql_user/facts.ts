@@ -21,7 +21,7 @@ export interface UserFacts {
   readonly plugins: readonly string[];
   /** Whether the server rejects pre-hashed passwords, because a password validation plugin needs the plain text. */
   readonly rejectsHashes: boolean;
-  /** Whether the step's own connection to the server uses TLS. */
+  /** Whether Conn3x is connected to the MySQL server over TLS. */
   readonly usesTls: boolean;
   /** The account's current settings, or undefined if the account does not exist. */
   readonly user?: {
@@ -33,8 +33,8 @@ export interface UserFacts {
   /** The account's password hash, from the column `authentication_string`. */
   readonly hash?: string;
   /**
-   * How Conn3x authenticated to the MySQL server. It is only set if Conn3x logs in with the same account that the step
-   * manages.
+   * How Conn3x authenticated to the MySQL server. It is only set if the step manages the very account that Conn3x
+   * connects with, and is used to prevent a lockout.
    */
   readonly ownLogin?: "password" | "socket";
 }

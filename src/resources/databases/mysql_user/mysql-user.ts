@@ -1,11 +1,11 @@
 /**
- * @module The `conn3x_mysql_user` kind, which manages a MySQL or MariaDB account.
+ * @module The `conn3x_mysql_user` step, which manages a MySQL or MariaDB account.
  *
  * It avoids these bugs of similar tools:
- * - Every run reports a change if the tool cannot compute the hash for the account's plugin.
+ * - Every run reports a change if the tool cannot compute the hash for the account's authentication plugin.
  * - Setting a password for MariaDB's root account disables its socket authentication.
- * - Changing the password of the login account locks out the next run.
- * - An account without a password is created, and any client can log in to it.
+ * - Changing the password of the account that the tool connects with locks out the next run.
+ * - An account is created without a password, so any client can log in to it.
  * - A password is silently ignored for an account that uses socket authentication.
  *
  * See ansible-collections/ansible.mysql#241, saltstack/salt#35353.
@@ -156,8 +156,8 @@ function allowsPasswordlessLogin(settings: PlannedMysqlAccount, facts: UserFacts
 }
 
 /**
- * Checks whether the step could log in with socket authentication. That requires the account name to match the
- * operating system user, which holds for the client's default account and for root with `become`.
+ * Checks whether Conn3x could log in to MySQL with socket authentication, which requires the MySQL user name to match
+ * the OS user. This is assumed if `login_user` is unset or `root`.
  */
 const mayLogInBySocket = (settings: PlannedMysqlAccount): boolean =>
   connectsToSocket(settings) && (settings.login_user ?? "root") === "root";
@@ -205,8 +205,8 @@ function warnAboutPasswordLogging(settings: PlannedMysqlAccount, facts: UserFact
 }
 
 /**
- * SQL that turns off query logging for the session if the login has the SUPER privilege, and does nothing otherwise.
- * The BEGIN…END block only probes for the privilege. Logging is turned off after it, because the server resets
+ * SQL that turns off query logging for the session, so that passwords are not logged. It does nothing if the connected
+ * account lacks the SUPER privilege. The BEGIN…END block only tests for that privilege, because the server resets
  * `sql_log_off` when the block ends.
  */
 const disableQueryLogs = `DELIMITER //

@@ -1,6 +1,4 @@
-/**
- * @module Computes the `authentication_string` of an account on the controller, so that the server's logs never see the password.
- */
+/** @module Hashes MySQL passwords locally, so that the plain text does not end up in the database server's logs. */
 import { createHash } from "node:crypto";
 
 export const nativePlugin = "mysql_native_password";

@@ -1,5 +1,5 @@
 /**
- * @module The `conn3x_postgresql_database` kind, which manages a PostgreSQL database, its owner and its extensions.
+ * @module The `conn3x_postgresql_database` step, which manages a PostgreSQL database, its owner and its extensions.
  *
  * It avoids these bugs of similar tools:
  * - Creation fails with "new encoding is incompatible with the template" unless the user selects `template0`.
@@ -55,7 +55,7 @@ import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 interface DatabaseFacts extends PostgresqlServer {
   /** The current values of the settings that can be altered, or undefined if the database does not exist. */
   readonly database?: { readonly owner: string; readonly connection_limit: number };
-  /** The current values of the settings that cannot change after the database is created. */
+  /** The database's current encoding and locale, which cannot be changed after it is created. */
   readonly fixed?: PartialValues<DatabaseSettings>;
   /** The extensions that are installed in the database. They are only queried if the step lists extensions. */
   readonly installed?: readonly string[];

@@ -15,8 +15,8 @@ export interface GrantObjectType {
   /** The letter that identifies the object type in PostgreSQL's `acldefault` function. */
   readonly aclType: string;
   /**
-   * Returns a query with one row per selected object. The columns are `acl`, `owner`, the SQL that precedes GRANT
-   * (`prefix`), and the SQL that follows ON (`target`).
+   * Returns SQL that lists the tables or other objects that the grant covers. Each row has the object's `acl` and
+   * `owner`, plus the fragments needed to build the statement `<prefix> GRANT … ON <target>`.
    */
   readonly objects: (grant: GrantObjectSelector) => string;
   /**
@@ -67,7 +67,8 @@ function relationTargets(
 }
 
 /**
- * Returns the grant target for the default privileges on future objects of one type.
+ * Defines a grant type such as `future_tables`, which uses ALTER DEFAULT PRIVILEGES to cover objects that are created
+ * later.
  *
  * @param objectType the letter that identifies the object type in `pg_default_acl`
  */
@@ -117,5 +118,8 @@ export const targets = {
   future_functions: defaultPrivilegesTarget("f", "f", "FUNCTIONS"),
 } satisfies Record<string, GrantObjectType>;
 
-/** A valid value of the `postgresql_grant` setting `on`. */
+/**
+ * The type of object that a PostgreSQL grant applies to, such as `table` or `all_sequences`. Users select it with the
+ * `on` setting.
+ */
 export type GrantObjectTypeName = keyof typeof targets;

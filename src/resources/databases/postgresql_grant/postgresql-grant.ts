@@ -1,12 +1,12 @@
 /**
- * @module The `conn3x_postgresql_grant` kind, which manages a role's privileges. It reads them from the ACLs in the
+ * @module The `conn3x_postgresql_grant` step, which manages a role's privileges. It reads them from the ACLs in the
  * system catalogue.
  *
  * It avoids these bugs of similar tools:
  * - `ALL`, or a grant in a schema without tables, is reported as a change on every run.
  * - A privilege that is removed from the list stays granted.
  * - Tables that were created after the grant are not detected.
- * - Default privileges apply to the objects of the login role, which never creates any.
+ * - Default privileges only cover objects created by the role that the tool connects as, so they have no effect.
  * - An owner loses the privileges on its own tables.
  *
  * See hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
@@ -46,11 +46,14 @@ import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
 import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
-/** The current privileges of a role. Only the server's fields are set if Conn3x cannot connect to the database. */
+/**
+ * The current privileges of a PostgreSQL role. If the target database is missing or rejects connections, only the
+ * fields inherited from `PostgresqlServer` are set.
+ */
 interface GrantFacts extends PostgresqlServer {
   /**
-   * The distinct sets of privileges that the role has on the database objects that the grant covers, such as the tables
-   * of a schema.
+   * The role's current privileges on each object covered by the grant, such as each table in a schema. Identical
+   * entries are listed only once.
    */
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
   /** The privileges that this server version supports for the selected type of object. */
@@ -69,7 +72,10 @@ const querySettings = [...identity, ...loginSettingNames] as const;
 
 type PostgresqlGrantQueryKey = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
-/** The settings that identify a grant. They are part of the id, so they are known whenever the server is read. */
+/**
+ * The settings that identify a PostgreSQL grant. They make up the resource ID, so they are never unknown when the
+ * database is queried.
+ */
 type GrantIdentity = Pick<PostgresqlGrantQueryKey, (typeof identity)[number]>;
 
 export const postgresqlGrantKind = defineStep({
@@ -104,7 +110,7 @@ export const postgresqlGrantKind = defineStep({
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {
       const [role = "", database = "", on = "", schema, object] = id.slice(1).split("/");
-      // The framework validates the imported value of `on` against the schema.
+      // The cast below is safe, because the framework validates imported values against the resource schema.
       return {
         role,
         database,
@@ -149,9 +155,9 @@ function buildGrantQuery(grant: GrantIdentity): string {
 }
 
 /**
- * Checks whether a grant exists on the server. A grant that covers nothing yet, such as one on all tables of an empty
- * schema, only counts as existing after Conn3x has applied it. Otherwise it would be treated as adopted, and destroying
- * the step would not revoke its privileges.
+ * Checks whether a grant exists on the server. A grant on all tables of an empty schema leaves no trace, so it only
+ * counts as existing once Conn3x has applied it. Otherwise it would be mistaken for a pre-existing grant, which is not
+ * revoked on destroy.
  */
 function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, wasCreated = false): boolean {
   const { holdings } = facts;

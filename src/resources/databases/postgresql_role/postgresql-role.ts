@@ -1,5 +1,5 @@
 /**
- * @module The `conn3x_postgresql_role` kind, which manages a PostgreSQL role, its password, memberships and session
+ * @module The `conn3x_postgresql_role` step, which manages a PostgreSQL role, its password, memberships and session
  * defaults.
  *
  * It avoids these bugs of similar tools:
@@ -55,8 +55,8 @@ interface RoleFacts extends PostgresqlServer {
   /** The role's current settings, or undefined if the role does not exist. */
   readonly role?: PartialValues<RoleSettings>;
   /**
-   * The role's password hash. It is empty if the role has no password, and undefined if the login may not read it, as
-   * on managed servers.
+   * The role's password hash, or an empty string if it has no password. It is undefined if Conn3x lacks permission to
+   * read `pg_authid`, which is common with managed database services.
    */
   readonly hash?: string;
 }
@@ -150,8 +150,8 @@ ${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolnam
 }
 
 /**
- * The attributes that CREATE ROLE assigns by default. Statements list only the attributes that differ, because a login
- * that is not a superuser may not even specify NOSUPERUSER.
+ * The default attributes of a new PostgreSQL role. They are left out of CREATE ROLE statements, because a non-superuser
+ * may be denied permission even for a default such as NOSUPERUSER.
  */
 const newRoleDefaults: PartialValues<RoleSettings> = {
   ...Object.fromEntries(roleFlags.map(({ name }) => [name, name === "inherit"])),
@@ -196,7 +196,10 @@ function createOrAlter({
       ]);
 }
 
-/** Returns the clause of CREATE ROLE or ALTER ROLE for a setting, if it has one. */
+/**
+ * Returns the CREATE ROLE or ALTER ROLE clause for a setting, such as `CONNECTION LIMIT 5`. Returns an empty list for
+ * settings that are applied separately.
+ */
 function buildRoleOption(setting: keyof RoleSettings, desired: Desired<RoleSettings>): readonly string[] {
   if (setting === "connection_limit") return [`CONNECTION LIMIT ${desired.connection_limit}`];
   if (setting === "valid_until")

@@ -19,12 +19,15 @@ import {
 import { type DatabaseLogin, loginSettingNames, type ServerIdentity } from "./settings.ts";
 
 /**
- * Builds a script that runs SQL on the server that `login` selects. The script prints one line per row, and stops at
- * the first error.
+ * A function that builds a shell script to run SQL through `psql` or `mysql`, using the connection settings in `login`.
+ * The script prints one line per row and stops at the first error.
  */
 export interface SqlClient {
   (login: DatabaseLogin, sql: string, purpose: "read" | "write"): Script;
-  /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
+  /**
+   * SQL that returns a unique identifier for the database server. The result is the same regardless of the address,
+   * port or socket used to connect.
+   */
   serverQuery: string;
 }
 
@@ -33,7 +36,10 @@ export interface SqlClient {
  * query, `F` is the result for one resource, `Q` holds the query parameters, and `O` holds the planned settings.
  */
 export interface SqlQueries<C, F, Q, O> {
-  /** Returns the settings that the queries depend on, including the login, or null while one of them is unknown. */
+  /**
+   * Returns the query parameters, such as the database name and connection settings. Returns null if any of them is
+   * unknown until apply.
+   */
   readonly subject: (settings: O) => Q | null;
   /** SQL that runs once per database server, before the queries for the individual resources. */
   readonly common: string;
@@ -113,11 +119,11 @@ export const executeSql = (
       ];
 
 /**
- * Returns a script that guards against a spoofed database socket. Servers that are built from source listen in `/tmp`,
- * where any user could create the socket. If the path passes through a world-writable directory, the entry in that
- * directory must exist and belong to the effective user or a system account.
+ * Returns a script that guards against a spoofed database socket. Servers built from source put their socket in `/tmp`,
+ * where any user could create a fake one. A socket or subdirectory in such a world-writable directory must therefore
+ * exist and be owned by the current user or a system account.
  *
- * @param socket an absolute path
+ * @param socket the absolute path of the socket
  */
 export const requireServerSocket = (
   socket: string,

@@ -30,8 +30,8 @@ export const isDropped = ({ state }: PresentOrAbsentSetting): boolean => state =
 export const observeDropped = (exists: boolean) => (exists ? ({ state: "present" } as const) : {});
 
 /**
- * Returns a hook that reports a failure to read from the database server. The failure is ignored when a step with
- * `state = "absent"` is destroyed, because that does not need the server.
+ * Returns a hook that reports an error if the database server cannot be queried. The error is skipped when destroying a
+ * step with `state = "absent"`, because there is nothing to delete.
  *
  * @param noun the resource's name in the error message, such as "database"
  */
@@ -53,7 +53,10 @@ export const refuseOnProblems = (
   operations: readonly Operation[],
 ): readonly Operation[] => (problems.length > 0 ? problems.map(asRefusal) : operations);
 
-/** Detects when a database would be dropped, so that the framework can guard against data loss. */
+/**
+ * Hooks that detect whether an apply or destroy would drop a database. They are used to protect against accidental data
+ * loss.
+ */
 export const databaseDataLoss = {
   location: "the database",
   onDelete: ({ prior }: { readonly prior: PresentOrAbsentSetting }) => !isDropped(prior),

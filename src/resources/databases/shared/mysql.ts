@@ -33,7 +33,7 @@ export const mysqlNameValidator =
     return nameValidator(bytes)(name);
   };
 
-/** The declaration of the setting `host`, which is the host part of an account name (`USER@HOST`). */
+/** Declares the `host` setting, which is the part after the `@` in a MySQL account name (`USER@HOST`). */
 export const accountHost = string({
   optional: true,
   identity: true,
@@ -57,8 +57,8 @@ export function parseAccount(text: string): { readonly name: string; readonly ho
 }
 
 /**
- * Returns SQL that runs one fragment on MySQL and the other on MariaDB. It uses executable comments: MariaDB skips
- * those for MySQL 5.7, and MySQL skips those that are marked with `M`.
+ * Combines a MySQL fragment and a MariaDB fragment into SQL that works on both servers. Each fragment is wrapped in a
+ * version-specific executable comment, which the other server ignores.
  */
 export const selectByDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
   `/*!50700 ${sql.mysql} */ /*M! ${sql.mariadb} */`;
@@ -86,7 +86,8 @@ printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force 
 )`;
 };
 
-// MariaDB has no `server_uuid`. Two servers on one machine cannot share a data directory.
+// Identify the server by its host name, data directory and a few other variables, because MariaDB does not have
+// `server_uuid`.
 mysql.serverQuery = "SELECT @@hostname, @@port, @@socket, @@datadir, @@server_id;";
 
 /**
@@ -102,8 +103,8 @@ export const parseColumns = (row: string): readonly string[] =>
   row.split("\t").map((column) => column.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter));
 
 /**
- * Groups rows by their first column, the tag. Returns a function that looks up the remaining columns of all rows with a
- * given tag.
+ * Groups SQL result rows by their first column, which labels the query that they came from. Returns a function that
+ * looks up the rows for a label, without that column.
  */
 export function groupRowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
   const groups = groupBy(rows.map(parseColumns), ([tag]) => tag);

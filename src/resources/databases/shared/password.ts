@@ -19,8 +19,8 @@ export const passwordSettings = (description: string, check?: (password: string)
 });
 
 /**
- * Checks whether the password was applied earlier and has not changed since, either in the configuration or on the
- * server. It is used when the stored hash cannot be verified.
+ * Checks whether the password is unchanged since the last apply, both in the configuration and on the server. This is
+ * the fallback when the password cannot be compared with the server's hash.
  */
 export const isPasswordUnchanged = (
   prior: { readonly password_intact: boolean | null } | undefined,

@@ -56,7 +56,9 @@ export function expandPrivileges(
   return [...new Set(names.flatMap((name) => (name === "ALL" ? all : name)))];
 }
 
-/** Returns an error for each privilege that the server does not support for the type of object. */
+/**
+ * Returns an error for each requested privilege that is not valid for the grant's target, such as EXECUTE on a table.
+ */
 export const reportUnknownPrivileges = (
   desired: readonly string[],
   all: readonly string[],

@@ -69,7 +69,8 @@ ${login.login_user === null ? asPostgresIfRoot : asEffectiveUser}
 )`;
 };
 
-// The cluster's system identifier is not unique enough, because replicas and restored base backups share it.
+// Identify the server by its start time and port. PostgreSQL's system identifier is not unique, because replicas and
+// restored backups share it.
 psql.serverQuery =
   "SELECT jsonb_build_array(extract(epoch FROM pg_postmaster_start_time()), current_setting('port'));";
 
@@ -78,14 +79,14 @@ const input = script`printf '%s\n' "$c3x_sql"`;
 const asEffectiveUser = script`${input} | ${raw(client)}`;
 
 /**
- * A script that runs psql as the user `postgres` if the effective user is root. Testing who owns `/` detects root
- * without starting a process.
+ * A script that runs psql as the OS user `postgres` when running as root, and as the current user otherwise. `[ -O / ]`
+ * detects root without spawning a process.
  */
 const asPostgresIfRoot = script`if [ -O / ]; then ${runAsUser({ user: "postgres", command: `exec ${client}`, input })}
 else ${asEffectiveUser}; fi`;
 
 export interface PostgresqlServer extends ServerIdentity {
-  /** The role that is logged in. */
+  /** The name of the PostgreSQL role that Conn3x is connected as. */
   readonly self: string;
   readonly roles: readonly string[];
   readonly databases: readonly string[];
@@ -105,8 +106,8 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
     .join(", ")})`;
 
 /**
- * Defines the query that reads a PostgreSQL resource type, such as roles or databases. `each` must build its SQL with
- * {@link selectJson}. The resulting JSON rows are merged with general information about the server.
+ * Defines the query that reads PostgreSQL roles, databases or grants. The `each` callback returns the SQL for one
+ * resource and must use {@link selectJson}. Its result is merged with the server's lists of roles and databases.
  */
 export const postgresqlFacts = <F extends PostgresqlServer, Q extends DatabaseLogin & Plain, O>(
   subject: (settings: O) => Q | null,

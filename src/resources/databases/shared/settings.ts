@@ -14,7 +14,9 @@ import {
   string,
 } from "../../framework/index.ts";
 
-/** The flags of a setting that keeps its current value on the server unless it is configured. */
+/**
+ * The schema flags for an optional database setting. If the user omits the setting, the server's current value is kept.
+ */
 export const serverDefaultFlags = { optional: true, computed: true, observed: true } as const;
 
 /**
@@ -69,7 +71,7 @@ export const lockoutError = persistentErrorAt(
   "This step logs in as the account that it changes, and would not be able to log in after the change. Set login_user to a different account.",
 );
 
-/** The declarations that {@link loginSettings} returns. */
+/** The schema of the database connection settings, such as `login_host` and `login_user`. */
 export type LoginSettings = ReturnType<typeof loginSettings>;
 
 /** The settings that a client uses to connect to a database server. */
@@ -85,16 +87,18 @@ export const loginSettingNames = [...serverSettingNames, "login_user", "login_pa
 /** Identifies the database server that a query result came from. */
 export interface ServerIdentity {
   /**
-   * The result of the client's `serverQuery`, which identifies the running server. It is only compared within one run.
+   * A string that uniquely identifies the running database server. It is only compared within one run, because it can
+   * change when the server restarts.
    */
   readonly serverId: string;
 }
 
 /**
- * Returns the id hooks for a database object. The id includes the server's address, unless the default server is used.
+ * Returns the hooks that build the resource ID of a database, user or grant. The ID includes the server's address if
+ * `login_host` or `login_port` is set.
  *
- * @param format returns the name of the object on its server
- * @param canonicalName returns the name in the form that the server compares. Defaults to `format`.
+ * @param format returns the display name, such as the database name
+ * @param canonicalName returns the name normalised for comparison, for example in lower case. Defaults to `format`.
  */
 export const createServerIdHooks = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
   from: readonly SettingName<S>[],
@@ -117,9 +121,9 @@ export const createServerIdHooks = <S extends LoginSettings, F extends ServerIde
 });
 
 /**
- * Returns a `plan.modify` hook that marks unconfigured, server-assigned settings as unknown when the server changes or
- * a dropped object is recreated. This prevents a new role from inheriting the old role's attributes, such as superuser
- * status.
+ * Returns a plan hook that resets computed settings to "known after apply" when the step moves to another database
+ * server, or when `state` changes from `absent` to `present`. Otherwise a new role would inherit the old role's
+ * attributes, such as superuser status.
  */
 export const planServerDefaults =
   <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>

@@ -11,7 +11,10 @@ import {
 
 export const defaultMarker = "# {mark} {name} (managed by Conn3x)";
 
-/** The settings that locate a block. The default marker applies if `marker` is null. */
+/**
+ * The settings that define the BEGIN and END marker lines around a managed block of text. The default marker template
+ * is used if `marker` is null.
+ */
 type BlockMarkerSettings = { readonly name: string; readonly marker: string | null };
 
 /** Returns the begin and end marker lines of a block. */
@@ -58,7 +61,7 @@ function findMarkers(
   );
 }
 
-/** The functions that find, write and remove a block in the content of a file. */
+/** The functions that find, write and remove a block of lines between BEGIN and END markers in a text file. */
 export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string | null }> = {
   locatedBy: ["name", "marker"],
   holds: ["content"],
@@ -88,8 +91,8 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
 };
 
 /**
- * Returns the line index at which to insert a new block. If the anchor is inside another block, the index is moved
- * outside that block, because the step that manages it would remove the inserted lines.
+ * Returns the line index at which to insert a new block of text. If `insert_before` or `insert_after` points inside
+ * another managed block, the index is moved outside it. Otherwise that block's step would delete the inserted lines.
  */
 function findInsertionIndex(
   lines: readonly TextLine[],

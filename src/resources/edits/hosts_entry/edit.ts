@@ -37,7 +37,7 @@ const normalizeNameOrAddress = (word: string): string =>
 const includesEquivalent = (words: readonly string[], word: string): boolean =>
   words.map(normalizeNameOrAddress).includes(normalizeNameOrAddress(word));
 
-/** Checks whether two lists contain the same host names or addresses, ignoring order and spelling. */
+/** Checks whether two lists contain the same host names or addresses, ignoring order, letter case and IPv6 notation. */
 export const haveEquivalentItems = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((word) => includesEquivalent(b, word)) && b.every((word) => includesEquivalent(a, word));
 
@@ -51,7 +51,10 @@ function findEntries(lines: readonly TextLine[], host: HostName): readonly Hosts
   });
 }
 
-/** Returns the aliases of a host name in an entry. The list is empty if the name is itself an alias in that entry. */
+/**
+ * Returns the aliases that follow a host name on an `/etc/hosts` line. Returns an empty list if the name is not the
+ * first one on the line.
+ */
 const getAliases = ({ names }: HostsFileLine, { name }: HostName): readonly string[] =>
   includesEquivalent(names.slice(0, 1), name) ? names.slice(1) : [];
 
@@ -59,8 +62,8 @@ const formatEntry = ({ address, names, comment }: Omit<HostsFileLine, "line">): 
   `${address}\t${names.join(" ")}${comment}`;
 
 /**
- * Returns the lines of the file with the names of the given entries replaced. An entry that has no names left is
- * removed.
+ * Rewrites the host names on the given `/etc/hosts` lines and returns all lines of the file. A line is removed if it
+ * ends up without any names.
  */
 function replaceNames(
   lines: readonly TextLine[],
@@ -76,7 +79,7 @@ function replaceNames(
   });
 }
 
-/** Returns the names in an entry that the step does not manage. */
+/** Returns the host names on an `/etc/hosts` line other than the step's `name` and `aliases`. */
 const getUnmanagedNames = (
   { names }: HostsFileLine,
   { name, aliases }: HostName & HostsEntryValues,

@@ -50,8 +50,8 @@ export const hostsEntryKind = defineStep({
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
 
 /**
- * Rejects an entry that maps `localhost` to a non-loopback address (RFC 6761, 6.3). Programs send unencrypted
- * credentials to `localhost`, and a compromised host could report it as its own name.
+ * Rejects an entry that maps `localhost` to a non-loopback address (RFC 6761, 6.3). If entries are generated from host
+ * facts, a compromised host could otherwise call itself `localhost` and receive credentials meant for local services.
  */
 function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>): readonly Diagnostic[] {
   const isLoopback = (address: string) =>

@@ -8,8 +8,8 @@ import {
 } from "./syntax.ts";
 
 /**
- * The settings that identify a key in an INI file. The boolean options can be null, because the check for conflicting
- * steps passes the raw configuration without defaults.
+ * The settings that identify a key in an INI file. The booleans can be null, because this type is also used before
+ * defaults are applied, when checking whether two steps conflict.
  */
 type IniKey = {
   readonly section: string | null;
@@ -86,7 +86,9 @@ export const iniPart: FilePart<IniKey, IniValues> = {
     splitLines(content).every(({ text }) => text === "" || parseSectionHeader(text) !== undefined),
 };
 
-/** Formats an existing assignment with a new value, preserving its original spacing if it has any. */
+/**
+ * Formats an existing `key = value` line with a new value, preserving its indentation, spacing and trailing comment.
+ */
 function formatAssignment(old: IniKeyValueLine, value: string, defaultSeparator: string): string {
   const separator = /^(\n|$)/.test(old.value) || defaultSeparator === "" ? defaultSeparator : old.separator;
   return `${old.indent}${old.key}${separator}${value}${old.trailer}`.trimEnd();

@@ -88,7 +88,8 @@ function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
 }
 
 /**
- * Reports the first setting that would make the section header or an assignment exceed the file's line length limit.
+ * Returns an error if the section name, key or value would produce a line that is too long for the program that reads
+ * the file, such as MySQL.
  */
 function checkLengths(config: Config<IniSettings>): readonly Diagnostic[] {
   const key = typeof config.key === "string" ? config.key : "";

@@ -67,8 +67,8 @@ export function parseIni(lines: readonly TextLine[], dialect: IniDialect): reado
 }
 
 /**
- * Checks whether a line continues the previous value, either after a backslash (systemd, Samba) or by being indented
- * further without being an assignment (`configparser`).
+ * Checks whether an INI line continues the value on the previous line. systemd and Samba mark this with a trailing
+ * backslash, and Python's `configparser` uses deeper indentation.
  */
 function isContinuationLine({ indent, separator }: IniKeyValueLine, previous: string, line: string): boolean {
   if (parseSectionHeader(line) !== undefined) return false;

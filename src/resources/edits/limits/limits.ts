@@ -42,9 +42,12 @@ import { findLockouts } from "./lockout.ts";
 import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from "./schema.ts";
 
 interface LimitsFacts extends TextFile {
-  /** The value of the kernel parameter `fs.nr_open`. It is only read when a change is planned or applied. */
+  /**
+   * The value of the kernel parameter `fs.nr_open`, which caps the `nofile` limit. It is fetched when a change is
+   * planned or applied, but not during a refresh.
+   */
   readonly maxOpenFiles?: number;
-  /** The users and groups of the host. They are only read when a change is planned or applied. */
+  /** The host's users and groups. They are fetched when a change is planned or applied, but not during a refresh. */
   readonly database?: AccountDatabase;
 }
 
@@ -52,7 +55,10 @@ const limitTypes = ["soft", "hard"] as const;
 
 type PlannedLimitValues = Planned<LimitsSettings>["soft"];
 
-/** Returns the limits keyed by item name, or an empty object if the map is null or unknown. */
+/**
+ * Returns the `soft` or `hard` limits as a map such as `{ nofile = 4096 }`. Returns an empty map if the setting is null
+ * or unknown until apply.
+ */
 const getKnownLimits = (limits: PlannedLimitValues) =>
   limits === null || limits instanceof Unknown ? {} : limits;
 
@@ -141,7 +147,9 @@ function render(settings: Pick<Settings<LimitsSettings>, "domain" | "soft" | "ha
   return `# Managed by Conn3x.\n${lines.join("")}`;
 }
 
-/** Returns the limits of the first domain in the file, for an import. */
+/**
+ * Parses a limits.conf(5) file during an import. Only the limits for the first user or group in the file are returned.
+ */
 function parseLimits(text: string): Pick<Settings<LimitsSettings>, "domain" | "soft" | "hard"> {
   const rows = text
     .split("\n")

@@ -1,6 +1,6 @@
 /**
- * @module Warns about limits that would lock out the user that Conn3x logs in as. Domains are matched as described in
- * limits.conf(5).
+ * @module Warns about PAM limits, such as `maxlogins = 0`, that would lock out the SSH user that Conn3x connects as.
+ * See limits.conf(5).
  */
 
 import {
@@ -14,14 +14,18 @@ import {
 } from "../../framework/index.ts";
 import type { LimitsSettings } from "./schema.ts";
 
-/** Checks whether a limits domain applies to a user, by name, wildcard, group, or range of user or group IDs. */
+/**
+ * Checks whether the domain field of a limits.conf(5) rule matches a user. The field can be a user name, a wildcard, a
+ * group, or a UID or GID range.
+ */
 function appliesToUser(domain: string, name: string, database: AccountDatabase): boolean {
   const groups = listUserGroups(database, name);
   const [, sign, min, max] = /^([@%]?)(\d*):(\d*)$/.exec(domain) ?? [];
   if (sign === undefined)
     return ["*", "%", name, ...groups.flatMap((group) => [`@${group}`, `%${group}`])].includes(domain);
   const user = database.users.get(name);
-  // A single group ID also matches supplementary groups. A range only matches the primary group.
+  // In limits.conf(5), a single GID matches any of the user's groups, whereas a GID range only matches the primary
+  // group.
   if (sign !== "" && min === "")
     return groups.some((group) => database.groups.get(group)?.gid === Number(max));
   const id = Number(sign === "" ? user?.uid : user?.gid);

@@ -35,8 +35,8 @@ function checkLimit(item: string, value: string, show: Show): string | undefined
 }
 
 /**
- * The maximum length of a domain. pam_limits reads 1023 bytes at a time and treats the rest of a longer line as a
- * separate rule.
+ * The maximum length of the `domain` setting (the user or group in a limits.conf rule). pam_limits reads 1023 bytes at
+ * a time and would treat the rest of a longer line as a separate rule.
  */
 const maxDomainBytes = 512;
 

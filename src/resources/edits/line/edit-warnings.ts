@@ -43,8 +43,8 @@ const maxLinesShown = 10;
 const maxLineLengthShown = 200;
 
 /**
- * Returns a warning that lists the lines that an edit will replace or remove. The lines are omitted if the file is
- * private.
+ * Returns a plan warning that lists the lines that will be replaced or removed. Their text is omitted if only the
+ * file's owner can read it, because it may be secret.
  */
 export function warnAboutRemovedLines(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
@@ -62,7 +62,8 @@ export function warnAboutRemovedLines(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",
     isPrivateMode(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
-    // Attaching the warning to `line` hides the replaced lines if the new line is sensitive.
+    // If the `line` setting is sensitive, the old lines are probably secret too. Attaching the warning to that setting
+    // keeps them out of the output.
     { attribute: at(state === "absent" ? "path" : "line") },
   );
   return { ...found, withoutValues: `${sentence}.` };

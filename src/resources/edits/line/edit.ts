@@ -14,7 +14,10 @@ import {
   type TextLine,
 } from "../../framework/index.ts";
 
-/** The settings that determine a line edit. Some values may be unknown during a plan. */
+/**
+ * The settings of a `line` step that specify which line to add, replace or remove. Some values may be unknown during a
+ * plan.
+ */
 export type LineEdit = InsertPositionSettings & {
   readonly line: MaybeUnknown<string | null>;
   readonly regexp: MaybeUnknown<string | null>;
@@ -94,10 +97,10 @@ export function withLine(content: Buffer, settings: LineEdit, before: string | u
 }
 
 /**
- * Predicts which lines an edit will remove or replace. Also reports if the pattern for the insertion point matches no
- * line.
+ * Predicts which lines a `line` step will remove or replace, and whether its `insert_before` or `insert_after` pattern
+ * fails to match.
  *
- * @param settings the settings of a `conn3x_line` step, all of which must be known
+ * @param settings the step's settings, which must not contain unknown values
  */
 export function predictEditEffects(
   content: Buffer,

@@ -51,11 +51,11 @@ export const lineKind = defineStep({
   validate: ({ config }) => checkLine(config),
   occupies: {
     id: {
-      // If `regexp` is not set, the text of the line identifies it.
+      // The resource ID is the path plus `regexp`, or the path plus a hash of `line` if `regexp` is not set.
       from: ["path", "regexp", "line"],
       format: ({ settings }) => formatId(settings),
-      // Removing a step deletes its line by text, so two steps with the same text manage the same line even if their
-      // patterns differ.
+      // Treat two steps with the same `line` text as duplicates even if their `regexp` differs, because destroying
+      // either one would delete that line.
       equivalent: ({ settings: { path, line, state, backrefs } }) =>
         typeof line === "string" && state !== "absent" && backrefs !== true
           ? formatId({ path, line, regexp: null })
@@ -129,7 +129,7 @@ const describeMissingFile = (path: string) => ({
 function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
   const { content, file } = facts;
   if (content !== undefined && file !== undefined) {
-    // If any setting is unknown, assume that the step changes the file.
+    // If any setting is unknown until apply, assume that the step will change the file.
     const isKnown = !Object.values(planned).some((value) => value instanceof Unknown);
     if (isKnown && writeLine(planned, facts).every((operation) => operation.do !== "put")) return [];
     return checkEdit(planned, content, file, isKnown);
@@ -149,19 +149,19 @@ function writeLine(
     if (content === undefined || !hasUnwantedLine(content, desired)) return [];
     return writeText(facts, removeUnwantedLines(content, desired), toWriteOptions(desired));
   }
-  // There is no line to write. This happens if a step with `state = "absent"` ignores drift and the line has
-  // reappeared.
+  // `line` can be null here if the step has `state = "absent"`, the removed line has reappeared, and drift is ignored.
+  // Leave the file unchanged in that case.
   if (desired.line === null) return [];
   if (content === undefined && desired.create !== true)
     return [{ do: "refuse", ...describeMissingFile(desired.path) }];
-  // If `regexp` is not set, the previously applied text identifies the line to replace.
+  // Without `regexp`, find the line to replace by searching for the text that the last apply wrote.
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   return writeText(facts, withLine(content ?? Buffer.alloc(0), desired, previous), toWriteOptions(desired));
 }
 
 /**
- * Returns the operations that delete the applied line. The line is kept if it has been modified or was built from
- * backreferences. A file that was created for the line is deleted if it becomes empty.
+ * Returns the operations that remove the managed line on destroy. The line is kept if it was edited on the host or the
+ * step uses `backrefs`. If the step created the file and it is now empty, the file is deleted too.
  */
 function deleteLine({
   prior,

@@ -33,15 +33,16 @@ const describeOccupiedFile: Occupies<LineEditSettingName | "follow"> = (known) =
 };
 
 /**
- * Returns a function that checks whether the step would change a given file content, or undefined if a setting is
- * unknown or invalid.
+ * Returns a function that tests whether this step would modify a file with the given content. It is used to detect
+ * conflicts with other steps. Returns undefined if a setting is unknown or invalid.
  */
 function createChangeTest(known: SettingReader<LineEditSettingName>): Occupant["edits"] {
   const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
   if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))
     return undefined;
-  // The cast is safe because the values come from this step's settings. The reader only returns them untyped.
+  // The cast is safe because the values were read from this step's own settings, although `known` returns them without
+  // types.
   const settings = { line, regexp, state, backrefs } as LineEdit;
   return (content) => wouldChange(Buffer.from(content), settings);
 }

@@ -1,6 +1,4 @@
-/**
- * @module Replaces every match of a regular expression in a text.
- */
+/** @module Implements the regular expression search and replace for the `replace` step. */
 import {
   compileRegexp,
   EditError,
@@ -9,7 +7,10 @@ import {
   type Plain,
 } from "../../framework/index.ts";
 
-/** The settings that determine the edit. */
+/**
+ * The settings of a `replace` step. `after` and `before` are optional patterns that limit the search to part of the
+ * file.
+ */
 export type RegexReplacementSettings = {
   readonly regexp: string;
   readonly replacement: string;
@@ -52,11 +53,14 @@ function findSearchRange(
 export interface ReplaceResult {
   readonly text: string;
   readonly matches: number;
-  /** The number of matches that differ from their replacement. */
+  /** The number of matches whose text was actually changed by the replacement. */
   readonly changes: number;
 }
 
-/** Replaces every match in the search range and counts the matches. The original line endings are preserved. */
+/**
+ * Replaces every match of `regexp` between the `after` and `before` patterns, and counts the matches. The original line
+ * endings are preserved.
+ */
 export function replaceAll(original: string, settings: RegexReplacementSettings): ReplaceResult {
   const [text, restore] = normalizeLineEndings(original);
   const bounds = findSearchRange(text, settings);

@@ -142,16 +142,16 @@ function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>):
   if (matches === 0) return mayAlreadyBeReplaced(old, edit.replacement) ? [] : [noMatchWarning(planned.path)];
   const remainingLines = new Set(text.split(/\r?\n/));
   const replacedLines = old.split(/\r?\n/).filter((line) => !remainingLines.has(line));
-  // If the replacement is sensitive, the old text is probably a secret too. Attaching the warning to `replacement`
-  // hides both.
+  // If `replacement` is sensitive, the old text is probably secret too. Attaching the warning to that setting keeps the
+  // old text out of the output.
   return replacedLines.length === 0
     ? problems
     : [...problems, { ...warnAboutRemovedLines(planned, replacedLines, file), attribute: at("replacement") }];
 }
 
 /**
- * Checks whether the replacement may already have been applied, which is the case if the text contains all of its
- * literal parts.
+ * Guesses whether the replacement has already been applied. Returns true if the file contains every part of
+ * `replacement` apart from backreferences and escapes.
  */
 const mayAlreadyBeReplaced = (text: string, replacement: string): boolean =>
   replacement.split(/\\(?:g<\w+>|.)/).every((literal) => text.includes(literal));

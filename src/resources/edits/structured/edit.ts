@@ -35,8 +35,8 @@ export const createValuePart = (
 });
 
 /**
- * Decodes a file without its byte order mark and carriage returns. Also returns a function that restores them in the
- * edited text.
+ * Decodes a file as UTF-8, strips any byte order mark and converts CRLF to LF. Also returns a function that reverses
+ * these changes after the text has been edited.
  */
 function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
   const [text, restore] = normalizeLineEndings(decodeUtf8(content));
@@ -45,8 +45,8 @@ function decode(content: Buffer): readonly [text: string, encode: (edited: strin
 }
 
 /**
- * Runs `work` with a time limit. Enforcing the limit costs an extra thread, so it is skipped for small files without
- * YAML aliases, which could expand exponentially ("billion laughs").
+ * Runs `work` with a timeout if the file is large or may contain YAML aliases, which can expand exponentially ("billion
+ * laughs"). Other files skip the timeout, because it requires an extra thread.
  */
 const runLimitedIfLarge = <T>(content: Buffer, work: () => T): T =>
   content.length < 2048 && !(content.includes("&") && content.includes("*"))

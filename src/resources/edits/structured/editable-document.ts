@@ -8,9 +8,12 @@ import { EditError, type Plain } from "../../framework/index.ts";
 /** The path from the root of a document to a value. A list element is identified by its index as a string of digits. */
 export type KeyPath = readonly string[];
 
-/** A parsed document with LF line endings. Each edit method returns the complete new text. */
+/**
+ * A parsed JSON, YAML or TOML file whose line endings have been normalised to LF. Each edit method returns the full
+ * text of the edited file.
+ */
 export interface EditableDocument {
-  /** The data in the document. It is an empty object if the document contains no data. */
+  /** The parsed content of the file, or an empty object if the file is empty. */
   readonly value: Plain;
   /** Replaces the value at `key`, which must exist. */
   replace(key: KeyPath, value: Plain): string;
@@ -24,7 +27,7 @@ export interface EditableDocument {
 }
 
 /**
- * A function that parses a document in one format.
+ * A function that parses JSON, YAML or TOML text into an editable document.
  *
  * @throws EditError if the text has a syntax error
  */
@@ -45,9 +48,7 @@ export const insertAt = (text: string, at: number, inserted: string): string =>
 export const lineStart = (text: string, at: number): number =>
   at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1;
 
-/**
- * Returns the offset of the LF that ends the line containing `at`, or the length of the text if that line has no LF.
- */
+/** Returns the offset of the next newline at or after `at`, or the length of the text if there are no more newlines. */
 export function lineEnd(text: string, at: number): number {
   const end = text.indexOf("\n", at);
   return end < 0 ? text.length : end;
@@ -56,7 +57,10 @@ export function lineEnd(text: string, at: number): number {
 export const getIndentAt = (text: string, at: number): string =>
   /^[ \t]*/.exec(text.slice(lineStart(text, at), at))![0];
 
-/** Indents every line except the first, which is appended to an existing line of the document. */
+/**
+ * Indents every line except the first. The first line is skipped because it will be appended to a line that is already
+ * indented.
+ */
 export const indentContinuationLines = (text: string, indent: string): string =>
   text.replace(/\n(?=[^\n])/g, `\n${indent}`);
 

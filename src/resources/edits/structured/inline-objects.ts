@@ -10,7 +10,7 @@ import {
   type TextSpan,
 } from "./editable-document.ts";
 
-/** The span of a brace-delimited object, including both braces. */
+/** The start and end offsets of a `{ … }` object in a JSON, YAML or TOML file, including both braces. */
 export interface InlineObjectSpan extends TextSpan {
   /** The text range of each key-value pair, from the start of the key to the end of the value. */
   readonly members: readonly TextSpan[];
@@ -58,7 +58,7 @@ export function removeMember(text: string, { members }: InlineObjectSpan, index:
 const removeComma = (text: string, at: number, withSpace: boolean): string =>
   splice(text, { start: at, end: at + (withSpace && text[at + 1] === " " ? 2 : 1) }, "");
 
-/** Removes a span from the text, together with its lines if they contain nothing else. */
+/** Removes a range of text. If that leaves the line blank, the line is removed too. */
 function removeSpan(text: string, span: TextSpan): string {
   const restOfLines =
     text.slice(lineStart(text, span.start), span.start) + text.slice(span.end, lineEnd(text, span.end));

@@ -22,7 +22,10 @@ export const parseJson: DocumentParser = (source) => {
   const root = parseSyntaxTree(text);
   const nodeAt = (key: KeyPath) => key.reduce(getChild, root);
   const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
-  /** Returns the indentation unit for a node, or undefined if the node is on a single line and should stay that way. */
+  /**
+   * Returns the whitespace for one level of indentation, or undefined if the JSON node is written on a single line and
+   * should stay that way.
+   */
   const getIndentUnit = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
   return {
     value: toPlain(root, text),
@@ -64,7 +67,7 @@ export const parseJson: DocumentParser = (source) => {
 };
 
 function parseSyntaxTree(text: string): ValueNode {
-  // The library is loaded lazily, so that runs without a JSON step do not pay for it.
+  // Load the parser lazily to avoid slowing down runs that do not edit JSON files.
   const { parse }: typeof import("@humanwhocodes/momoa") = require("@humanwhocodes/momoa");
   try {
     return parse(text, { mode: "jsonc", allowTrailingCommas: true }).body;

@@ -42,8 +42,8 @@ const formatKey = (key: readonly string[]): string =>
   key.map((name) => name.replace(/[.\\]/g, "\\$&")).join(".");
 
 /**
- * Formats a key path for the plan. A sensitive or unknown key arrives as a placeholder string, and individual names can
- * also be unknown.
+ * Formats the `key` setting for plan output, such as `log.level`. If the whole setting is sensitive or unknown, it is
+ * passed in as a placeholder string and returned unchanged.
  */
 const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undefined): string =>
   typeof key === "string"

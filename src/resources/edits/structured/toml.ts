@@ -40,7 +40,7 @@ export const parseToml: DocumentParser = (text) => {
 };
 
 function parseSyntaxTree(text: string): AST.TOMLTopLevelTable {
-  // The library is loaded lazily, so that runs without a TOML step do not pay for it.
+  // Load the parser lazily to avoid slowing down runs that do not edit TOML files.
   const { parseTOML }: typeof import("toml-eslint-parser") = require("toml-eslint-parser");
   try {
     return parseTOML(text, { tomlVersion: "1.1" }).body[0];
@@ -77,9 +77,9 @@ function flattenItems(
 }
 
 /**
- * Converts a flat list of TOML items to a plain value.
+ * Rebuilds a nested JavaScript value from a flat list of TOML nodes and their key paths.
  *
- * @param items the items whose paths share the same first `depth` elements
+ * @param items the nodes whose paths share the same first `depth` elements
  */
 function toPlain(items: readonly TomlNodeWithPath[], depth: number): Plain {
   const own = items.find(({ path }) => path.length === depth)?.node;
@@ -99,8 +99,8 @@ function toScalar(node: AST.TOMLValue): Plain {
 }
 
 /**
- * Inserts a value into the innermost table that is explicitly defined. If that would require a dotted key, a new table
- * header is added instead where TOML allows it.
+ * Inserts a value into the closest existing TOML table on the key's path. If parent tables are missing, a new `[table]`
+ * header is preferred over a dotted key wherever TOML allows it.
  */
 function insert(text: string, items: readonly TomlNodeWithPath[], key: KeyPath, value: Plain): string {
   const { path, node } = items
@@ -146,8 +146,8 @@ function removeOne(text: string, key: KeyPath): string | undefined {
 }
 
 /**
- * Serialises a value with the TOML type of the value that it replaces. Configurations have no dates and only one number
- * type, but programs that read TOML are strict about types.
+ * Serialises a new value with the same TOML type as the old one, so that a date stays a date and a float stays a float.
+ * HCL cannot express these types, but programs that read TOML often require them.
  */
 function printWithSameType(old: TomlNodeWithPath["node"], value: Plain): string {
   if (old.type !== "TOMLValue") return print(value);

@@ -21,7 +21,7 @@ import {
 } from "./editable-document.ts";
 import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects.ts";
 
-/** Loads the YAML library lazily, so that runs without a YAML step do not pay for it. */
+/** Loads the YAML library lazily to avoid slowing down runs that do not edit YAML files. */
 const loadYaml = (): typeof import("yaml") => require("yaml");
 
 type YamlMappingPair = Pair<ParsedNode, ParsedNode | null>;
@@ -89,7 +89,10 @@ const findMember = (map: YAMLMap.Parsed, name: string): YamlMappingPair | undefi
 const getChild = (node: ParsedNode | null, name: string): ParsedNode | null =>
   isList(node) ? (node.items[Number(name)] as ParsedNode) : (findMember(asMap(node), name)?.value ?? null);
 
-/** Returns the span of a node, excluding the trailing comments and whitespace that the parser includes in its range. */
+/**
+ * Returns the start and end offsets of a YAML node, excluding the trailing comments and whitespace that the parser
+ * counts as part of it.
+ */
 function getSpan(text: string, node: ParsedNode | YamlMappingPair): TextSpan {
   if (loadYaml().isPair(node))
     return { start: node.key.range[0], end: getSpan(text, node.value ?? node.key).end };
@@ -165,8 +168,8 @@ function unsetMember(text: string, map: YAMLMap.Parsed, key: KeyPath): string {
 const style = { compat: "yaml-1.1", lineWidth: 0, aliasDuplicateObjects: false } as const;
 
 /**
- * Serialiser options that write multiline strings in quotes. The value of a block scalar would depend on the blank
- * lines and comments that follow it.
+ * YAML output options that write multiline strings in quotes. Block scalars (`|`) are avoided because blank lines and
+ * comments after them could become part of the value.
  */
 const oneLineStrings = { ...style, blockQuote: false, doubleQuotedMinMultiLineLength: Infinity } as const;
 

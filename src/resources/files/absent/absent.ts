@@ -113,8 +113,8 @@ export const absentKind = defineStep({
 });
 
 /**
- * Checks whether the apply will delete the path. With `drift.mode = "warn"`, the plan keeps `exists = true` and nothing
- * is deleted.
+ * Checks whether the apply will delete the path. If drift is configured to only produce a warning, the planned value of
+ * `exists` stays true and nothing is deleted.
  */
 const willBeDeleted = (
   { exists }: Pick<Config<AbsentSettings>, "exists">,

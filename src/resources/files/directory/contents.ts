@@ -1,6 +1,6 @@
 /**
- * @module Queries and reports the contents of a directory for `recurse` and `purge`. A single query serves both
- * settings.
+ * @module Finds the files in a directory that `recurse` would chown or chmod and that `purge` would delete, and reports
+ * them in the plan.
  */
 
 import {
@@ -33,26 +33,29 @@ import { findAllEntries, findExtraEntries } from "./purge.ts";
 import { findDifferingEntries, recursiveSettings } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
-/** The entries of a directory that need to change, as relative paths. A field is undefined if it was not queried. */
+/**
+ * The files and subdirectories that a `directory` step needs to change or delete, as relative paths. A field is
+ * undefined if the host was not searched for it.
+ */
 export interface DirectoryContents {
-  /** The entries whose owner, group or mode `recurse` has to change. */
+  /** The files and subdirectories that have the wrong owner, group or mode, which `recurse` will fix. */
   readonly differing?: readonly string[];
   /**
-   * The entries that `purge` will remove, or that will be deleted with the directory (see {@link PlannedDirectory}).
+   * The unmanaged files that `purge` will delete. When the directory is destroyed together with its contents, this
+   * lists everything in it.
    */
   readonly extra?: readonly string[];
 }
 
 /**
- * The planned settings of a directory, plus an internal flag that {@link settingsForRemoval} adds when the step is
- * destroyed. The flag is true if the directory's contents are deleted too, and false if they are kept. It is undefined
- * in all other plans.
+ * The planned settings of a `directory` step. The internal `goes` flag is only set when the step is being destroyed. It
+ * is true if the directory's contents will be deleted too, and false if they will be kept.
  */
 export type PlannedDirectory = Planned<DirectorySettings> & { readonly goes?: boolean };
 
 /**
- * Implements the `removal.asSettings` hook. The plan for a removal ignores `recurse` and `purge`, and lists all
- * contents if they will be deleted.
+ * Returns the setting overrides for planning the destruction of a directory. They turn off `recurse` and `purge`, and
+ * record whether the contents will be deleted so that the plan can list them.
  */
 export function settingsForRemoval({
   prior,
@@ -174,8 +177,8 @@ export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
 }
 
 /**
- * Plans `extra` or `differing` as an empty list if the corresponding setting (`purge` or `recurse`) is enabled, and as
- * null otherwise.
+ * Sets the planned list of files to purge (`extra`) or to chown and chmod (`differing`). The list is empty if the
+ * feature is enabled, because the apply fixes every file, and null if it is disabled.
  */
 function planNames(
   diff: SettingsDiff<DirectorySettings>,
@@ -203,8 +206,8 @@ const maxNamesShown = 20;
 export const quoteIfNeeded = (name: string): string => (quoted(name) === `"${name}"` ? name : quoted(name));
 
 /**
- * Returns a warning that lists the files that `purge` will remove. The plan's diff alone is not enough, because it does
- * not show them on the first apply or after `keep` was edited.
+ * Returns a warning that lists the files that `purge` will delete. The plan's diff does not show these files on the
+ * first apply or after the `keep` list has changed.
  */
 export const warnAboutPurge = (
   { path, extra: planned }: Pick<Planned<DirectorySettings>, "path" | "extra">,
@@ -216,7 +219,10 @@ export const warnAboutPurge = (
     `To preserve an entry, add it to "${keepSetting}".`,
   ]);
 
-/** Returns a warning that lists the entries whose owner, group or mode `recurse` will change. */
+/**
+ * Returns a plan warning that lists the files and subdirectories whose owner, group or mode will change because
+ * `recurse` is enabled.
+ */
 export const warnAboutRecursiveChange = (
   { path, hands_on: settings, differing: planned }: Planned<DirectorySettings>,
   names: readonly string[],
@@ -234,10 +240,10 @@ export const warnAboutRecursiveChange = (
   );
 
 /**
- * Returns a warning that lists the directory entries that the apply will change or remove, if there are any.
+ * Returns a warning that lists the files in a directory that the apply will change or delete, if there are any.
  *
- * @param planned the entries that will still differ after the apply. It is only non-empty if drift is ignored, in which
- *   case the apply changes nothing.
+ * @param planned the planned value of the `extra` or `differing` attribute. A non-empty list means that drift is
+ *   ignored, so the warning is skipped.
  */
 function warnAboutEntries(
   planned: Planned<DirectorySettings>["extra"],
@@ -278,7 +284,10 @@ export function describePurgedEntries(
   return before.extra.map((name) => ["-", quoteIfNeeded(name)]);
 }
 
-/** The maximum number of names that are stored in a list of entries. Any further names are only counted. */
+/**
+ * The maximum number of file names to store in the state for one list. Longer lists are truncated and end with "(and N
+ * more)".
+ */
 const maxNamesStored = 1000;
 
 /**

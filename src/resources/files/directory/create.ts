@@ -24,8 +24,8 @@ import {
 } from "../../framework/index.ts";
 
 /**
- * Returns the operation that creates a directory. It also sets the owner and mode in the same script, to minimise the
- * time for which they are wrong.
+ * Returns the operation that creates a directory. The same script sets the owner and mode, so that the directory has
+ * the wrong permissions for as short a time as possible.
  */
 export const createDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
   do: "script",
@@ -35,8 +35,8 @@ export const createDirectory = (settings: PathSettings & MetadataSettings): Scri
 });
 
 /**
- * The exit status that signals that another process swapped the newly created directory for a different one. The
- * cleanup must not remove that directory.
+ * The exit code that indicates that another process replaced the directory right after it was created. In that case,
+ * the error handler must not delete the directory.
  */
 const replacedStatus = 97;
 
@@ -74,8 +74,8 @@ trap - EXIT`;
 };
 
 /**
- * Returns the operation that changes the owner or mode of an existing directory. It fails if another user could have
- * renamed a different directory to that path.
+ * Returns the operation that changes the owner or mode of an existing directory. For security, it fails if another user
+ * could have swapped the directory for a different one.
  */
 export const setDirectoryMetadata = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
   do: "script",

@@ -167,7 +167,7 @@ function checkSettings({
   isSet,
 }: ValidateRequest<DirectorySettings>): Problems {
   const nothingSet = recurse === true && !isSet("owner") && !isSet("group") && !isSet("mode");
-  // An unknown `keep` may turn out to be null.
+  // Only flag `keep` if it is already a list, because a value that is unknown until apply may turn out to be null.
   const keepsNothing = Array.isArray(keep) && purge === false && recurse === false;
   return [
     ...(nothingSet
@@ -289,7 +289,7 @@ const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause
   detail: describePathConflict(problem, cause),
 });
 
-/** Describes the files and subdirectories whose owner, group or mode `recurse` has to fix. */
+/** Returns a drift message for each file or subdirectory that has the wrong owner, group or mode. */
 const describeDiffering = (names: readonly string[] | string | null | undefined): readonly Difference[] =>
   describeEach(
     names,

@@ -10,16 +10,16 @@
 import { groupBy, lines, raw, removeExtraSlashes, type Script, script } from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
-/** The setting for which a directory is searched. */
+/** Whether a directory is being searched for files to delete (`purge`) or for files to chown and chmod (`recurse`). */
 export type DirectorySearchPurpose = "purge" | "recurse";
 
 /**
- * Returns a script that appends find(1) tests for the managed paths to `$@`. `$d` must be the real path of the working
- * directory, IFS must be a newline, and globbing must be off.
+ * Returns a script that appends find(1) arguments to `$@` to skip the paths that other steps manage. `$d` must be the
+ * real path of the working directory, IFS must be a newline, and globbing must be off.
  *
- * @param paths the absolute managed paths. A trailing slash marks a directory with its own `recurse`, whose contents
- *   `recurse` skips too.
- * @param filled the managed directories whose steps also manage their contents
+ * @param paths the absolute paths to skip. A trailing slash means that the other step sets `recurse` itself, so a
+ *   recursive chown or chmod also skips that directory's contents.
+ * @param filled the directories whose entire contents are managed by another step
  */
 export const excludeManagedPaths = (
   paths: readonly string[],
@@ -52,7 +52,7 @@ const splitPath = (path: string): readonly [whole: string, directory: string, na
   return [whole, directory, name];
 };
 
-/** Returns a script that adds the exclusion tests for the managed paths that share one parent directory. */
+/** Returns a script that adds find(1) arguments to skip the files in one directory that other steps manage. */
 const excludeInDirectory = (
   [directory, paths]: readonly [string, readonly ReturnType<typeof splitPath>[]],
   purpose: DirectorySearchPurpose,
@@ -64,15 +64,17 @@ fi`;
 
 const excludeName = (name: string): string => script`! -path "$m"/${escapeFindPattern(name)}`.text;
 
-/** A script fragment that excludes `$m` and its parent directories below the working directory. */
+/**
+ * A shell fragment that adds find(1) arguments to skip the relative path in `$m` and each of its parent directories.
+ */
 const excludeParents = raw(`while [ "$m" != . ]; do
   set -- "$@" ! -path "$m"
   m=\${m%/*}
 done`);
 
 /**
- * Returns a script that excludes the targets of managed paths that are symbolic links, because a step may write through
- * the link.
+ * Returns a script that makes find(1) skip the target of any managed path that is a symbolic link, because a step may
+ * write to the target through the link.
  */
 const excludeLinkTargets = (
   paths: readonly string[],
@@ -85,5 +87,5 @@ const excludeLinkTargets = (
   ${purpose === "purge" ? excludeParents : raw('set -- "$@" ! -path "$m"')}
 done`;
 
-/** Escapes a name for a pattern of find(1)'s `-path`. */
+/** Escapes wildcard characters in a file name, so that `find -path` matches it literally. */
 const escapeFindPattern = (name: string): string => name.replace(/[[\]*?\\]/g, "\\$&");

@@ -25,12 +25,18 @@ import { type DirectorySearchPurpose, excludeManagedPaths } from "./exclude-mana
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
 
-/** The settings that identify a directory and the entries to skip in it. A `tree` step has no `keep` setting. */
+/**
+ * The settings that specify which directory to search and which paths to skip. `keep` is optional because the `tree`
+ * step, which shares this code, does not have that setting.
+ */
 export type DirectorySearchSettings = PathSettings &
   Pick<Planned<DirectorySettings>, "managed"> &
   Partial<Pick<Planned<DirectorySettings>, "keep">>;
 
-/** Returns a script that enters the directory and runs `body` with the find(1) exclusion tests in `$@`. */
+/**
+ * Returns a script that changes into the directory and runs `body`. It sets `$@` to the find(1) arguments that skip
+ * mount points, `keep` patterns and files managed by other steps.
+ */
 export function buildSearchScript(
   settings: DirectorySearchSettings,
   searchPurpose: DirectorySearchPurpose,

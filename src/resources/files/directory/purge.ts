@@ -1,9 +1,9 @@
 /**
- * @module Builds the scripts for `purge`, which find and remove the unmanaged entries of a directory.
+ * @module Builds the scripts for the `purge` setting, which delete unmanaged files from a directory.
  *
  * The scripts run inside the directory, use relative names and never follow links, so another user cannot redirect them
- * to a different location. They skip mount points, entries that match `keep`, and objects that steps manage under any
- * path.
+ * to a different location. They skip mount points, paths that match `keep`, and files that other steps manage, even
+ * through a link.
  */
 import {
   enterDirectory,
@@ -17,8 +17,8 @@ import {
 import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
 
 /**
- * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and
- * ends with a NUL byte.
+ * Returns a script that lists the unmanaged files and empty directories that `purge` would delete. Each name starts
+ * with `./` and ends with a NUL byte.
  */
 export const findExtraEntries = (settings: DirectorySearchSettings): Script =>
   buildSearchScript(

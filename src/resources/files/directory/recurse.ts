@@ -1,6 +1,6 @@
 /**
- * @module Builds the scripts for `recurse`, which sets the owner, group and mode of the contents of a directory.
- * Symbolic links are changed themselves and never followed. Mount points and objects that other steps manage are
+ * @module Builds the scripts for `recurse`, which sets the owner, group and mode of everything in a directory. Symbolic
+ * links are never followed, so only the link itself is changed. Mount points and files that other steps manage are
  * skipped.
  */
 
@@ -26,8 +26,8 @@ import type { DirectorySettings } from "./schema.ts";
 export const recursiveSettings = ["owner", "group", "mode"] as const;
 
 /**
- * The owner, group and mode that `recurse` applies to a directory's contents. Only explicitly configured values are
- * set. Values that were merely read from the directory are not propagated.
+ * The owner, group and mode to apply recursively to a directory's contents. A field is undefined unless the user
+ * configured it explicitly.
  */
 interface RecursiveOwnerAndMode {
   readonly owner: string | undefined;
@@ -35,7 +35,7 @@ interface RecursiveOwnerAndMode {
   readonly mode: number | undefined;
 }
 
-/** The settings that the scripts for `recurse` depend on. */
+/** The settings needed to recursively change the owner, group and mode of a directory's contents. */
 export type RecursionSettings = DirectorySearchSettings &
   Pick<Planned<DirectorySettings>, (typeof recursiveSettings)[number] | "hands_on">;
 
@@ -77,9 +77,9 @@ const anyOf = (tests: readonly Script[]): Script =>
   raw(`\\( ${tests.map(({ text }) => `\\( ${text} \\)`).join(" -o ")} \\)`);
 
 /**
- * Returns a script that defines the shell function `c3x_act`, which sets a file's owner, group and mode together. With
- * separate passes, the ownership safety check could reject the chmod after the chown. chown runs first, and only if
- * needed, because it clears set-ID bits and file capabilities.
+ * Returns a script that defines the shell function `c3x_act`, which runs chown and chmod in a single pass. In a second
+ * pass, the new owner could fail the security check that precedes chmod. chown runs first, and only if needed, because
+ * it clears setuid bits and file capabilities.
  */
 function defineChangeFunction(metadata: RecursiveOwnerAndMode): Script {
   const { owner, group, mode } = metadata;
@@ -99,8 +99,8 @@ c3x_act() {
 }
 
 /**
- * Returns a script that runs a command only on the arguments of one file type. Symbolic links are excluded, because
- * `chmod` would change their targets.
+ * Returns a script that filters its arguments to only directories (`-d`) or only regular files (`-f`), and runs a
+ * command on them. Symbolic links are skipped, because `chmod` would change their targets.
  */
 const runOnFileType = (test: "-d" | "-f", change: Script): Script => script`for f do
     shift
@@ -131,7 +131,7 @@ export const findDifferingEntries = (settings: RecursionSettings): Script => {
     : buildSearchScript(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
 };
 
-/** Returns a script that removes the temporary directories that a killed run left anywhere in the tree. */
+/** Returns a script that recursively removes temporary directories left behind by an interrupted Conn3x run. */
 const removeLeftovers = (path: string): Script =>
   script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${forEachEntry(script`${sweepFunction}
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;

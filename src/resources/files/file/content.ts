@@ -27,8 +27,8 @@ import { contentSettings, type FileSettings } from "./schema.ts";
 const inlineSettings = ["content", "content_base64", "secret_content"] as const;
 
 /**
- * Plans `sha256` as soon as the content is known. If content drift is ignored, the hash from the state is kept. The
- * hash is null for secret content, because a short secret could be brute-forced from it.
+ * Sets the planned value of `sha256` once the file's content is known. If content drift is ignored, the hash from the
+ * state is kept. The hash is null for secret content, because a short secret could be brute-forced from it.
  */
 export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): void {
   if (inlineSettings.some((name) => diff.isIgnored(name))) return;
@@ -67,7 +67,10 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
   }
 }
 
-/** Returns the desired content and its hash, or undefined if the content is externally managed. */
+/**
+ * Returns the content to write and its hash. Returns undefined if Conn3x does not manage the content because content
+ * drift is ignored.
+ */
 export function getDesiredContent(
   desired: Desired<FileSettings>,
 ): { readonly content: Buffer | LocalContent; readonly sha256: string } | undefined {
@@ -98,8 +101,8 @@ interface FileContentRequest {
 }
 
 /**
- * Returns the requirements for writing the file: its owner and group, and free disk space if the content is large. The
- * full size is required because the old file remains until the new one is complete.
+ * Returns the prerequisites for writing the file. Its owner and group must exist, and a large file needs enough free
+ * disk space for a full copy, because the old file is kept until the write completes.
  */
 export function listFileRequirements({
   planned,
@@ -119,7 +122,10 @@ export function listFileRequirements({
   return [...owners, space];
 }
 
-/** Returns the setting that provides the content and its size in bytes, or undefined while they are unknown. */
+/**
+ * Returns the name of the setting that supplies the file's content, and the content's size in bytes. Returns undefined
+ * if the content is unknown until apply.
+ */
 function measureContent(
   { content, content_base64: base64, source, secret_content: secret }: Planned<FileSettings>,
   localFiles: LocalFiles,
@@ -132,9 +138,9 @@ function measureContent(
 }
 
 /**
- * Returns the old and new content for the plan's diff if the state does not contain them, which is the case for
- * `source` and for private files. If either text cannot be shown, both are replaced with placeholders that give their
- * sizes.
+ * Returns the old and new file content for the plan's diff when the state does not store it. This applies to files
+ * copied from `source` and files that only their owner can read. If either version cannot be shown, both are summarised
+ * by size.
  */
 export function compareContents({
   planned,

@@ -1,4 +1,7 @@
-/** @module Fetches the drifted content of a file and converts its facts to observed attribute values. */
+/**
+ * @module Downloads the content of a file that has drifted, and converts the data read from the host into resource
+ * attributes.
+ */
 
 import { isUtf8 } from "node:buffer";
 import {
@@ -88,8 +91,8 @@ function selectInlineFetch(
 }
 
 /**
- * Checks whether the file's hash differs from the planned hash. Returns false if either hash is unknown, or if the
- * file's content must not leave the host.
+ * Checks whether the hash of the file on the host differs from the planned hash. Returns false if either hash is
+ * unknown, or if the content must be kept hidden for security reasons.
  */
 export const hasDifferentContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
   typeof sha256 === "string" &&
@@ -126,23 +129,23 @@ const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): bool
   !isSecret(facts, settings);
 
 /**
- * Checks whether the content must not leave the host, because it is `secret_content` or because an imported file is
- * only readable by its owner.
+ * Checks whether a file's content is secret and must not be downloaded. This is true if the step uses `secret_content`,
+ * or if the file is being imported and only its owner can read it.
  */
 function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
   return hasNoStoredContent(settings) && isPrivateMode(mode);
 }
 
-/** Checks whether the settings have neither content nor a hash, as is the case during an import. */
+/** Checks whether the state has no content or hash for the file yet, which is the case during an import. */
 const hasNoStoredContent = (settings: Planned<FileSettings>): boolean =>
   [settings.content, settings.content_base64, settings.source, settings.sha256].every(
     (value) => value === null,
   );
 
 /**
- * Returns the observed values of a file with secret content, which only reveal whether the content is intact. A refresh
- * overwrites `secret_intact` after comparing fingerprints.
+ * Returns the current attributes of a file with secret content, without the content or its hash. `secret_intact`
+ * indicates whether the content is unchanged. During a refresh, the framework recomputes it from a salted hash.
  */
 const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): PartialValues<FileSettings> => ({
   ...observeMetadata(facts, settings),
@@ -153,7 +156,7 @@ const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): Par
       : (settings.secret_intact ?? true),
 });
 
-/** Returns the observed attribute values of a file. This is the `read.values` hook of `conn3x_file`. */
+/** Returns the file's current content, hash, owner, group and mode as resource attributes. */
 export function readValues({
   facts,
   settings,
@@ -164,7 +167,7 @@ export function readValues({
   return {
     ...observeMetadata(facts, settings),
     ...(isSame || settings.source !== null ? {} : readContent(facts, settings)),
-    // If the content must not leave the host, do not leak a new hash into the state either.
+    // If the file's content must be kept hidden, do not store its new hash in the state either.
     sha256: facts.hidden && !isSame ? null : (facts.sha256 ?? null),
   };
 }

@@ -64,7 +64,8 @@ export const fileKind = defineStep({
     modify: planHash,
     check: checkWholeFile,
     needs: listFileRequirements,
-    // With `follow`, the file is written through a dangling link instead.
+    // A dangling symbolic link at the path is replaced, unless `follow` is set. In that case, the link is kept and its
+    // target is created.
     sideEffects: ({ facts }) =>
       facts.kind === "dangling" && facts.followed !== true
         ? { text: ["removes a symbolic link at this path"] }

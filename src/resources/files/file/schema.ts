@@ -24,7 +24,10 @@ export const contentSettings = ["content", "content_base64", "source", "secret_c
 
 type ContentSettingName = (typeof contentSettings)[number];
 
-/** Returns the content that the step enforces, or undefined if the content is externally managed or its setting is unknown. */
+/**
+ * Returns the content that this step enforces, which is used to detect conflicts with other steps that edit the file.
+ * Returns undefined if content drift may be ignored or the content is unknown until apply.
+ */
 function getEnforcedContent(known: SettingReader<ContentSettingName | "drift">): Occupant["whole"] {
   const [drift, content, base64] = [known("drift"), known("content"), known("content_base64")];
   const { mode, ignore } = isPlainObject(drift) ? drift : { mode: null, ignore: null };

@@ -1,5 +1,6 @@
 /**
- * @module Reads an assembled file and lists its parts directory. A follow-up query then reads the content of the parts.
+ * @module Reads the destination file of a `fragments` step, and the fragment files on the host from which it is
+ * assembled.
  */
 
 import { posix } from "node:path";
@@ -31,13 +32,16 @@ import listLibrary from "./facts.sh";
 import type { FragmentsSettings } from "./schema.ts";
 
 export interface FragmentFacts extends TextFile {
-  /** The paths of the parts in the parts directory. */
+  /** The paths of the fragment files that were found in the source directory on the host. */
   readonly paths: readonly string[];
-  /** The content of each part on the host, keyed by file name. It is undefined until the follow-up query has run. */
+  /**
+   * The content of each fragment file on the host, keyed by file name. It is undefined until a second query has
+   * downloaded the files.
+   */
   readonly others?: ReadonlyMap<string, Buffer>;
-  /** The reason why the parts could not all be read, as a sentence without a full stop. */
+  /** The error message if any fragment file could not be read, without a trailing period. */
   readonly problem?: string;
-  /** The machine-readable cause of `problem`, if it has one. */
+  /** A machine-readable code for the error in `problem`, if available. */
   readonly cause?: FailureCause | undefined;
 }
 
@@ -89,14 +93,14 @@ export const fragmentsQuery = defineTextQuery<
 });
 
 /**
- * Returns the paths of the fragment files to read. Symbolic links, as in `sites-enabled`, are followed if only root or
- * the effective user could have created them.
+ * Returns the paths of the fragment files to read. Symbolic links, such as those in nginx's `sites-enabled`, are
+ * followed unless an untrusted user could have created them.
  */
 const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathQueryKey => [path, true]);
 
 /**
- * The exit status of the follow-up query if an untrusted user can modify the parts. The output then contains the
- * reason.
+ * The exit code that the read script returns if an untrusted user can modify the fragment files. The script prints the
+ * reason to standard output.
  */
 const untrustedStatus = 77;
 

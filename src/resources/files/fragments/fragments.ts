@@ -108,8 +108,8 @@ const withFinalNewline = (text: Buffer): Buffer =>
   text.length === 0 || text.at(-1) === 0x0a ? text : Buffer.concat([text, Buffer.from("\n")]);
 
 /**
- * Plans the assembled file. If all fragments are in the configuration, the full text is planned as `rendered`. If some
- * are read from a directory on the host, only the flag `assembled` is planned.
+ * Sets the planned attributes of a file that is assembled from fragments. If all fragments are inline, `rendered` holds
+ * the full text. If some come from a directory on the host, the plan only sets `assembled = true`.
  */
 function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   if (!diff.isKnown("directory")) {

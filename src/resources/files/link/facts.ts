@@ -35,7 +35,7 @@ export type LinkFacts =
    */
   | { readonly kind: "same" | "file" | "directory" | "empty" | "squatted" | "other" };
 
-/** Describes an entry as a noun phrase for messages, such as "an empty directory". */
+/** Describes the type of file found at a path for use in messages, such as "an empty directory". */
 export function describeEntry(facts: LinkFacts): string {
   switch (facts.kind) {
     case "link":
@@ -58,7 +58,7 @@ export function describeEntry(facts: LinkFacts): string {
 /** The path of a link and, for a hard link, its target. The target is an empty string for a symbolic link. */
 export type LinkQueryKey = readonly [path: string, target: string];
 
-/** Groups the indexes of the links by parent directory. */
+/** Groups links by parent directory. Returns each directory with the positions of its links in the input array. */
 const groupByDirectory = (
   links: readonly LinkQueryKey[],
 ): readonly (readonly [directory: string, at: readonly number[]])[] =>

@@ -110,8 +110,9 @@ function setLink({
 }
 
 /**
- * Returns the type of the file at the link's path if it may be overwritten, and "nothing" otherwise. Symbolic links and
- * the step's own hard link may always be overwritten. Regular files and empty directories require `force`.
+ * Returns the type of the existing file at the link's path, or "nothing" if it must not be overwritten. Symbolic links
+ * and a hard link that this step created can always be overwritten. Regular files and empty directories require
+ * `force`.
  */
 function getReplaceableType(
   settings: Planned<LinkSettings>,
@@ -140,7 +141,10 @@ function warnAboutConflictingEntry({
   return [pathConflictWarning(`${planned.path} is ${describeEntry(facts)}`)];
 }
 
-/** Returns the operations that remove the link. Any other type of entry that has replaced the link is kept. */
+/**
+ * Returns the operations that remove the link on destroy. If a regular file or directory has since replaced the link,
+ * it is left in place.
+ */
 function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
   const purpose = `remove the link ${prior.path}`;
   const isHard = prior.kind === "hard";

@@ -35,13 +35,13 @@ import { computeDesiredMode, setPermissions } from "./operations.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 
 interface PermissionFacts {
-  /** The facts of the file or directory, or undefined if the path does not exist or is a dangling link. */
+  /** The metadata of the file or directory, or undefined if the path does not exist or is a dangling link. */
   readonly target?: PathFacts;
 }
 
 /**
- * The query for the metadata of a path. The shared path query is not used because it hashes each file, which could be a
- * large log or database here.
+ * The query that reads a path's owner, group and mode. It skips the checksum that the `file` step computes, because the
+ * file could be a large log or database.
  */
 const permissionsQuery: FactQuery<PermissionFacts, PathQueryKey, Planned<PermissionsSettings>> = {
   subject: ({ path }) => [path, true],
@@ -86,7 +86,8 @@ export const permissionsKind = defineStep({
   plan: {
     check: ({ planned, facts: { target }, context }) =>
       target && findKeyPathLockout(planned, target, context, computeDesiredMode(planned, target)),
-    // With `ignore_missing`, the software may not be installed, in which case its user and group do not exist either.
+    // Do not require the owner and group to exist if `ignore_missing` is set, because the package that creates them may
+    // not be installed.
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
   },
   apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),

@@ -26,8 +26,8 @@ export const createTreeExcludeMatcher = ({
   createExcludeMatcher(knownStrings(exclude));
 
 /**
- * Describes how an entry on the host differs from the desired entry, such as "file with mode 0600". Returns undefined
- * if it is up to date.
+ * Describes how a file, directory or link on the host differs from the source tree, such as "file with mode 0600".
+ * Returns undefined if it is up to date.
  */
 export function describeEntryDrift(
   entry: TreeEntry,
@@ -46,7 +46,10 @@ export function describeEntryDrift(
   return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
 
-/** Returns the names of the entries that `purge` removes, or an empty list if `purge` is not set. */
+/**
+ * Returns the paths on the host that are not in the source tree and that `purge` will delete. Returns an empty list if
+ * `purge` is off.
+ */
 export function listExtraEntries({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>): readonly Buffer[] {
   const [wanted, isExcluded] = [getStoredEntries(tree), createTreeExcludeMatcher(tree)];
   return tree.purge === true
@@ -54,7 +57,10 @@ export function listExtraEntries({ leaves = [] }: TreeFacts, tree: Planned<TreeS
     : [];
 }
 
-/** Returns the observed attribute values of a tree. This is the `read.values` hook of `conn3x_tree`. */
+/**
+ * Returns the current attributes of a copied directory tree, including the status of each file and any extra files to
+ * purge.
+ */
 export function readValues({
   facts,
   settings: tree,
@@ -75,7 +81,7 @@ export function describeChangedPaths(
   before: Displayed<TreeSettings>,
   after: Displayed<TreeSettings>,
 ): readonly PlanDetail[] {
-  // A string is a placeholder for a sensitive or unknown value.
+  // Sensitive or unknown values are passed in as placeholder strings, so the changed paths cannot be listed.
   if ([before.files, after.files, after.exclude].some((value) => typeof value === "string")) return [];
   const [old, wanted, isExcluded] = [
     getStoredEntries(before),
@@ -94,8 +100,8 @@ export function describeChangedPaths(
 }
 
 /**
- * Describes the drifted files of a tree for the plan. It uses the descriptions from {@link describeEntryDrift}, which a
- * refresh stores in the `files` attribute.
+ * Returns a drift message for each file in a copied directory tree that is missing or differs from the source. The
+ * details come from the `files` attribute, which a refresh updates.
  */
 export function describeEntries(
   expected: Displayed<TreeSettings>,
