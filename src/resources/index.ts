@@ -168,7 +168,7 @@ const registered = new Map<string, Kind>(
     assertKind,
     waitForKind,
     rebootKind,
-    // The kind that implements `host.facts`
+    // The resource type that gathers `host.facts`
     factsKind,
     // Handlers
     serviceActionKind,
@@ -176,11 +176,12 @@ const registered = new Map<string, Kind>(
   ].map((kind) => [kind.type, withIdSensitivity(kind)]),
 );
 
-/** All registered kinds, keyed by resource type (such as `conn3x_file`). */
+/** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */
 export const kinds: ReadonlyMap<string, Kind> = registered;
 
 /**
- * Returns every block type that a step or handler can contain: all kinds, plus `template`, which compiles to `file`.
+ * Returns every block type that a step or handler can contain: all registered resource types, plus `template`, which
+ * compiles to `file`.
  */
 export const documentedKinds = (): readonly KindReference[] =>
   [...kinds.values()].flatMap((kind) => (kind.type === templateStep.type ? [kind, templateStep] : [kind]));
@@ -188,21 +189,21 @@ export const documentedKinds = (): readonly KindReference[] =>
 let generation = 0;
 
 /**
- * Returns a counter that changes whenever {@link kinds} changes. Use it to invalidate caches that are derived from the
- * kinds.
+ * Returns a counter that increases whenever a plug-in resource type is added or removed. Use it to invalidate caches
+ * derived from {@link kinds}.
  */
 export const kindsGeneration = (): number => generation;
 
 /**
- * Registers a kind from a plug-in. Call it before any code reads {@link kinds}. The registry is global because a
- * process works with only one configuration directory.
+ * Registers a resource type from a plug-in. Call it before any code reads {@link kinds}. The registry is global because
+ * a process works with only one configuration directory.
  */
 export function addKind(kind: Kind): void {
   registered.set(kind.type, withIdSensitivity(kind));
   generation++;
 }
 
-/** Unregisters the kind with the given resource type. */
+/** Removes a resource type from the registry. */
 export function removeKind(type: string): void {
   registered.delete(type);
   generation++;

@@ -18,7 +18,7 @@ export interface RunAsUserOptions {
    * user could otherwise inject input into root's shell (TIOCSTI, ioctl_tty(2)).
    */
   readonly ownSession?: boolean;
-  /** A command prefix, such as a call to timeout(1). */
+  /** Shell code to put in front of the `runuser` or `su` call, such as `timeout 30`. */
   readonly prefix?: Script;
 }
 
@@ -30,8 +30,9 @@ const terminalWriteOnly = raw(
 );
 
 /**
- * Returns a script that runs a command as another user and has the command's exit status. The command inherits no file
- * descriptor above 3. The script overwrites the positional parameters, so `user` and `input` must not refer to them.
+ * Returns a script that runs a command as another user and exits with the command's status. File descriptors 4 to 9 are
+ * closed for the command. The script overwrites the positional parameters, so `user` and `input` must not refer to
+ * them.
  */
 export function runAsUser({ user, command, input, ownSession, prefix = raw("") }: RunAsUserOptions): Script {
   const suArguments = script`-s /bin/sh -c ${command} ${user}`;

@@ -8,14 +8,14 @@ import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from 
 
 /** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */
 export interface RunCondition<S> {
-  /** Returns whether the step is new, or a setting that affects the host differs from the stored one. */
+  /** Returns true if the step is new, or if a setting that affects the host has changed since the last apply. */
   readonly hasToRun: (request: {
     readonly desired: Desired<S> | Planned<S>;
     readonly prior: Stored<S> | undefined;
   }) => boolean;
   /**
-   * The `plan.modify` hook. It marks the results as unknown if the step will run, and otherwise keeps the stored
-   * results.
+   * The `plan.modify` hook. If the step will run, its outputs (such as `stdout`) become "known after apply". Otherwise
+   * they keep their values from the state.
    */
   readonly modifyPlan: (request: ModifyRequest<S>) => void;
 }

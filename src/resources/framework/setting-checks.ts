@@ -1,6 +1,4 @@
-/**
- * @module Building blocks for the `check` of a setting.
- */
+/** @module Reusable validators for the `check` option in a setting's schema. */
 import type { Show } from "../../values/schema/schema.ts";
 
 /**

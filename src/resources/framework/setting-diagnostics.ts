@@ -44,14 +44,14 @@ export const asRefusal = ({
 type PersistentDiagnostic = Diagnostic & { readonly persistent?: true };
 
 /**
- * Marks a plan-time error as one that an earlier step is unlikely to fix. It is then shown as a warning in cases where
- * other errors are suppressed. See {@link downgradePersistentErrors}.
+ * Marks a plan-time error as unlikely to be fixed by an earlier step. If other steps change the host, the plan hides
+ * ordinary errors but shows this one as a warning. See {@link downgradePersistentErrors}.
  */
 export const markPersistent = (error: Diagnostic): PersistentDiagnostic => ({ ...error, persistent: true });
 
 /**
- * Marks a "name not found" error as persistent if a similar name exists. The name is then probably a typo, so the plan
- * should report it even though an earlier step could still create it.
+ * Keeps a "name not found" error visible in the plan if a similar name exists. The name is then probably a typo, so it
+ * is worth reporting even though an earlier step could still create it.
  */
 export const markPersistentIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
   hasSimilarName ? markPersistent(error) : error;
@@ -59,8 +59,8 @@ export const markPersistentIfMisspelled = (hasSimilarName: boolean, error: Diagn
 type BlockingDiagnostic = Diagnostic & { readonly blocking?: true };
 
 /**
- * Marks an error as blocking, so that it fails the plan even if other steps change the host. Use it if an apply that
- * stops at this step would cause harm.
+ * Marks an error so that it always fails the plan, even if an earlier step might fix it. Use it if stopping an apply at
+ * this step would cause harm.
  */
 export const markBlocking = (error: Diagnostic): BlockingDiagnostic => ({ ...error, blocking: true });
 
@@ -82,7 +82,10 @@ export const selectPlanDiagnostics = (
         ),
   );
 
-/** Returns an error that points at the named setting and is marked as persistent. See {@link markPersistent}. */
+/**
+ * Returns an error for the named setting that the plan reports, at least as a warning, even if an earlier step might
+ * fix it. See {@link markPersistent}.
+ */
 export const persistentErrorAt = (
   setting: string,
   code: string,
@@ -91,8 +94,8 @@ export const persistentErrorAt = (
 ): Diagnostic => markPersistent(errorAt(setting, code, summary, detail));
 
 /**
- * Converts persistent errors into warnings if other steps also change the host. The plan suppresses errors in that
- * case, because an earlier step may fix them, so this keeps the problem visible.
+ * Converts errors marked with {@link markPersistent} into warnings if other steps also change the host. This keeps them
+ * visible, because the plan hides errors that an earlier step might fix.
  */
 export const downgradePersistentErrors = (
   found: readonly PersistentDiagnostic[],
@@ -103,9 +106,8 @@ export const downgradePersistentErrors = (
   );
 
 /**
- * Ensures that the diagnostics of a plan check report an unsafe path even if the run makes other changes to the host.
- * An existing error about the path is marked as persistent. If the kind reported no such error, a warning is added.
- *
+ * Ensures that the plan reports an unsafe path even if an earlier step might fix it. An existing error about the path
+ * is marked with {@link markPersistent}. If the resource type did not report such an error, a warning is added.
  * @param subject the name of the object, which starts the message
  */
 export function ensureUnsafePathReported(

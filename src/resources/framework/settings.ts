@@ -1,6 +1,6 @@
 /**
- * @module Declares the settings that all host resources have, such as the login, id and revision, and the common
- * `state` and `on_remove` settings.
+ * @module Declares the settings that all host resources share, such as the `ssh` block, `id` and `when`, as well as the
+ * common `state` and `on_remove` settings.
  */
 import { sshBlock } from "../../host/login/index.ts";
 import {
@@ -13,7 +13,7 @@ import {
   stringList,
 } from "../../values/schema/schema.ts";
 
-/** The schema of the `drift` block, which every kind with observed settings has. */
+/** The schema of the `drift` block. It is added to every resource type that reads settings back from the host. */
 export const driftBlock: BlockSchema = {
   description: "Controls how Conn3x handles drift, which is a change made on the host outside of Conn3x.",
   hostEffect: false,
@@ -32,7 +32,10 @@ export const driftBlock: BlockSchema = {
   blocks: {},
 };
 
-/** Builds the schema of a host resource by adding the common settings and blocks to a kind's own settings. */
+/**
+ * Builds the full schema of a resource type by adding the common settings and blocks, such as `when` and `ssh`, to its
+ * own settings.
+ */
 export function buildHostResourceSchema(
   description: string,
   attributes: Readonly<Record<string, AttributeSchema>>,
@@ -91,7 +94,9 @@ export const reservedSettingNames: ReadonlySet<string> = new Set([
   ],
 ]);
 
-/** The declaration of the `on_remove` setting for kinds whose objects can be removed. */
+/**
+ * The schema of the `on_remove` setting, which controls whether removing a step also deletes its object from the host.
+ */
 export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
   hostEffect: false,
@@ -100,8 +105,7 @@ export const onRemove = oneOf(["delete", "keep"], {
 });
 
 /**
- * Declares `on_remove` with the default `keep`, for kinds whose objects are risky to remove.
- *
+ * Declares `on_remove` with the default `keep`, for resource types whose objects are risky to delete.
  * @param effect a clause that describes the effect of `delete`, for the setting's description
  */
 export const onRemoveKeepByDefault = (effect: string) =>
@@ -127,5 +131,5 @@ export const presence = (absent?: string) =>
         : `The desired state: \`present\` (the default) or \`absent\`. With \`absent\`, ${absent}`,
   });
 
-/** The `import` hooks for kinds whose import ID is the host, a slash, and the `name` setting. */
+/** The `import` hooks for resource types whose import ID has the form `HOST/NAME`. */
 export const nameImport = { parse: ({ id }: { readonly id: string }) => ({ name: id.slice(1) }) };

@@ -1,13 +1,16 @@
 /**
- * @module Types for step batches, in which consecutive steps share round trips. The host is read once before any step
- * of the batch is applied, so each kind must predict how the earlier steps change its facts.
+ * @module Types for applying consecutive steps as a batch, which saves SSH round trips. The host is read only once,
+ * before the batch starts, so each resource type must predict how earlier steps affect the object that it manages.
  */
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { Operation } from "./operation.ts";
 
-/** The untyped hooks that let a kind's steps take part in a step batch. */
+/**
+ * The hooks that a resource type provides so that consecutive steps can be applied as one batch. This is the untyped
+ * form of `BatchHooks`.
+ */
 export interface StepBatching<F> {
   /**
    * Returns the step's batch group, such as `files` or `packages`. Adjacent steps in the same group are applied
@@ -28,15 +31,15 @@ export interface StepBatching<F> {
 
 /** A step in a batch whose object has been read from the host. */
 export interface BatchStep<F = unknown, O = PlainObject> {
-  /** The resource type of the step's kind, such as `conn3x_file`. */
+  /** The step's resource type, such as `conn3x_file`. */
   readonly type: string;
-  /** The step's lock key from `StepKind.exclusive`. For a file, this is the path. */
+  /** The lock key that prevents concurrent changes to the same object. For a file, this is the path. */
   readonly key: string;
   readonly desired: O;
   readonly found: ReadResult<F>;
 }
 
-/** A step in a batch whose operations have been determined. */
+/** A step in a batch, together with the operations that will apply it on the host. */
 export interface PreparedBatchStep<F = unknown, O = PlainObject> extends BatchStep<F, O> {
   readonly operations: readonly Operation[];
 }

@@ -1,11 +1,11 @@
 /**
  * @module The types of the step definition that is passed to `defineStep`.
  *
- * In this module, `S` is the type of the setting declarations, `F` the type of the facts about one object, `Q` the type of the
- * query's subject, and `A` the type that stands for the facts of an absent object. `N` collects the names in the
- * results of the hooks: see {@link ReturnedValues}. All of them are inferred.
+ * All type parameters are inferred. `S` is the settings schema, `F` is the data read from the host for one object (its
+ * facts), and `Q` is the key that identifies the object in a query. `A` replaces `F` if the object does not exist. `N`
+ * collects the setting names that the hooks return: see {@link ReturnedValues}.
  *
- * No hook performs I/O. A kind describes a query and operations as data, and Conn3x sends them to the host.
+ * Hooks never perform I/O. They describe queries and operations as data, and Conn3x sends them to the host.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -40,11 +40,14 @@ import type {
 export interface CommonDefinition<S> {
   /** The name of the block, in lower case with underscores. The resource type is `conn3x_NAME`. */
   readonly name: string;
-  /** One paragraph of Markdown for the reference. */
+  /** A one-paragraph Markdown description for the reference documentation. */
   readonly description: string;
-  /** Formatted HCL for the reference and `conn3x kinds`: the blocks of a circuit, without its hosts and login. */
+  /**
+   * An HCL example for the reference documentation and `conn3x kinds`. It omits the host list and the SSH connection
+   * settings.
+   */
   readonly example?: string;
-  /** The settings and computed attributes. Conn3x adds those that every kind has, such as `when`, `revision` and `ssh`. */
+  /** The settings and computed attributes. Conn3x adds the common ones, such as `when`, `revision` and `ssh`. */
   readonly settings: S & NoInfer<WithValidReferences<S>>;
   /**
    * Validates rules that involve several settings, without access to a host. To validate a single setting, use its
@@ -53,18 +56,18 @@ export interface CommonDefinition<S> {
   readonly validate?: (request: ValidateRequest<NoInfer<S>>) => Problems;
 }
 
-/** A kind whose objects exist on a host, where they can be read, changed and deleted. */
+/** The definition of a resource type whose objects can be read, changed and deleted on a host. */
 export interface StepDefinition<S, F, Q extends Plain, A, N extends string = never>
   extends CommonDefinition<S> {
-  /** Describes which objects of the host a step manages. */
+  /** Declares which objects on the host a step manages, so that conflicts between steps can be detected. */
   readonly occupies: OccupancyHooks<NoInfer<S>, NoInfer<F>>;
   /** Describes how an object is read from the host. */
   readonly read: ReadHooks<NoInfer<S>, F, Q, A, N>;
   /** Returns the reasons why the object cannot be applied. A plan reports them as errors, and an apply stops before any change. */
   readonly preconditions?: (request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>) => Problems;
-  /** Adjusts and checks the plan. */
+  /** Hooks that customize and validate the plan, for example to force a replacement. */
   readonly plan?: PlanHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
-  /** Returns the operations that create or update the object, or none if it is up to date. */
+  /** Returns the operations that create or update the object, or an empty list if it is up to date. */
   readonly apply: (request: ApplyRequest<NoInfer<S>, NoInfer<F | A>>) => readonly Operation[];
   /**
    * Returns the operations that delete the object, or an empty list if it no longer exists. Without this hook, removing
@@ -73,7 +76,7 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly delete?: (request: DeleteRequest<NoInfer<S>, NoInfer<F | A>>) => readonly Operation[];
   /** Controls the defaults and checks that apply when a step is removed from the configuration. */
   readonly removal?: RemovalHooks<NoInfer<S>, NoInfer<F>, N>;
-  /** Makes objects importable. */
+  /** Hooks that parse an import ID. Define them to support importing existing objects. */
   readonly import?: ImportHooks<NoInfer<S>, N>;
   /** Adjusts how plans display the object. */
   readonly display?: DisplayHooks<NoInfer<S>>;
@@ -100,15 +103,20 @@ interface NotASetting<Name> {
 /** The diagnostics that a check returns. Undefined and an empty list both mean that the check passed. */
 export type Problems = readonly Diagnostic[] | undefined;
 
-/** The part of a request that distinguishes explicitly set values from defaults. */
+/** Adds `isSet` to a hook's input, so that the hook can distinguish explicitly set values from defaults. */
 export interface IsSetAccessor<S> {
-  /** Returns whether a setting has an explicit value in the request's object, as opposed to its default or null. */
+  /** Returns true if the setting was set explicitly, and false if it is null or uses its default. */
   readonly isSet: (name: SettingName<S>) => boolean;
 }
 
-/** The part of a request that distinguishes externally managed settings from unset settings. */
+/**
+ * Adds `isIgnored` to a hook's input, so that the hook can distinguish settings in `drift.ignore` from unset settings.
+ */
 export interface IsIgnoredAccessor<S> {
-  /** Returns whether a setting is externally managed and therefore has no explicit value in the request's object. */
+  /**
+   * Returns whether the setting is externally managed, for example because `drift.ignore` lists it. The hook does not
+   * receive its configured value in that case.
+   */
   readonly isIgnored: (name: SettingName<S>) => boolean;
 }
 
@@ -123,8 +131,8 @@ export interface ObjectRequest<S> extends IsSetAccessor<S> {
 }
 
 /**
- * The hooks that compute the `id`, which also names the object in messages, and that detect when different ids refer to
- * the same object.
+ * The hooks that compute a resource's `id` and detect when two different IDs refer to the same object. The `id` also
+ * names the object in messages.
  */
 export interface IdHooks<S, F> {
   /**
@@ -143,8 +151,8 @@ export interface IdHooks<S, F> {
    */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;
   /**
-   * Returns an alternative ID under which another step could manage the same object, or undefined if there is none. If
-   * another step has that ID, removing this step keeps the object. No conflict is reported.
+   * Returns an alternative ID under which another step could manage the same object, if any. If another step has that
+   * ID, removing this step leaves the object on the host. The two steps are not reported as a conflict.
    */
   readonly equivalent?: (request: ObjectRequest<S>) => string | undefined;
   /**
@@ -159,12 +167,18 @@ export interface IdHooks<S, F> {
   readonly presumed?: (request: IdRequest<S>) => string;
 }
 
-/** The input of the id hooks, in which the settings in {@link IdHooks.from} are known. */
+/**
+ * The input of the hooks that compute a resource's ID. The settings listed in {@link IdHooks.from} are never unknown
+ * here.
+ */
 export interface IdRequest<S> extends IsSetAccessor<S> {
   readonly settings: Stored<S>;
 }
 
-/** The objects of a host that a step manages, locks, provides or removes. */
+/**
+ * Declares which objects on a host a step manages, locks, creates or removes. Conn3x uses this to coordinate steps and
+ * detect conflicts.
+ */
 export interface OccupancyHooks<S, F> {
   readonly id: IdHooks<S, F>;
   /**
@@ -172,7 +186,10 @@ export interface OccupancyHooks<S, F> {
    * a directory `purge` and enables conflict detection.
    */
   readonly paths?: readonly DerivedPath<ReferableSettingName<S>>[];
-  /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
+  /**
+   * Returns a lock key, such as the path of the edited file. Steps with the same key on the same host are never applied
+   * concurrently.
+   */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**
    * Enables per-item tracking for a list resource, such as a list of SSH keys. Define it if items can already exist on
@@ -189,12 +206,14 @@ export interface OccupancyHooks<S, F> {
    * steps are then allowed to remove those objects as a side effect.
    */
   readonly removes?: (request: ObjectRequest<S>) => readonly string[];
-  /** Returns the names of the existing objects that creating this one deletes. An apply fails if they differ from the plan's. */
+  /**
+   * Returns the names of existing objects that are deleted as a side effect of creating this object. The apply fails if
+   * the list has changed since the plan.
+   */
   readonly displaces?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
   /**
-   * Returns whether creating the object also creates its container, such as the file of a line. The result is stored for
-   * {@link DeleteRequest.createdContainer}.
-   *
+   * Returns whether creating the object also creates its parent, such as the file that contains a managed line. The
+   * result is passed to `delete` as {@link DeleteRequest.createdContainer}.
    * @param request.facts undefined if the object is absent or unreadable
    * @param request.isAbsent whether the query reported the state `absent`
    */
@@ -239,10 +258,15 @@ export interface MemberHooks<S, F> {
 
 /** The input of {@link ReadHooks.values}. */
 export interface ReadRequest<S, F> extends IsSetAccessor<S>, IsIgnoredAccessor<S> {
-  /** The object from the state, or the desired object when an apply is verified. */
+  /**
+   * The settings from the state. When the host is read again to verify an apply, these are the desired settings
+   * instead.
+   */
   readonly settings: Stored<S>;
   readonly facts: F;
-  /** Whether the object is being imported. Only the settings from the import id are set then. */
+  /**
+   * Whether the object is being imported. During an import, only the settings parsed from the import ID have values.
+   */
   readonly isImport: boolean;
 }
 
@@ -250,14 +274,17 @@ export interface ReadRequest<S, F> extends IsSetAccessor<S>, IsIgnoredAccessor<S
 export interface DifferenceRequest<S, F> {
   readonly expected: Displayed<S>;
   readonly found: Displayed<S>;
-  /** The result of the read, and the expected object. It is undefined if the facts are not available or may not be shown. */
+  /**
+   * The data read from the host, and the expected settings. It is undefined if the data is unavailable or must not be
+   * shown.
+   */
   readonly host: { readonly facts: F; readonly settings: Stored<S> } | undefined;
 }
 
 /** The input of {@link ReadHooks.exists}. */
 export interface ExistsRequest<S, F> extends ObjectRequest<S> {
   readonly facts: F;
-  /** Whether Conn3x created the object. It is false for one that existed before or is about to be created. */
+  /** Whether Conn3x created the object. It is false if the object already existed or has not been created yet. */
   readonly wasCreated: boolean | undefined;
   /** Whether the object is being imported. */
   readonly isImport: boolean;
@@ -270,7 +297,9 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
   readonly phase: "plan" | "apply" | "delete";
   /** The object from the state during an apply. It is undefined in the other phases, and if the object is being created. */
   readonly prior: Stored<S> | undefined;
-  /** Information about the rest of the run. It is only set during a plan. */
+  /**
+   * Information about the rest of the run, such as the changes that other steps plan. It is only set during planning.
+   */
   readonly context: PlanContext | undefined;
 }
 
@@ -279,21 +308,20 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
  * facts are not sufficient.
  */
 export interface FollowUpHooks<S, F> {
-  /** Returns the request to send, or undefined if the facts are sufficient. */
+  /** Returns the follow-up request to send to the host, or undefined if the first query returned enough information. */
   readonly buildProbe: (
     request: ObjectRequest<S> & { readonly facts: F; readonly purpose: ReadPurpose },
   ) => Probe | undefined;
   /**
-   * Returns the completed facts.
-   *
-   * @throws ResponseError if the response does not have the expected form
+   * Parses the response to the follow-up request and merges it into the facts from the first query.
+   * @throws ResponseError if the response is malformed
    */
   readonly parse: (request: { readonly response: CommandResponse; readonly facts: F }) => F;
 }
 
 /** The hooks that read an object from the host and convert the result into setting values. */
 export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
-  /** One script for all objects of the kind on a host, and the parser of its output. */
+  /** The query that reads all objects of this resource type from a host with a single script, and parses the output. */
   readonly query: FactQuery<F, Q, Planned<S>>;
   /**
    * The value that hooks receive as `facts` if the object does not exist, usually null. If this is omitted, a missing
@@ -307,7 +335,10 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    * true.
    */
   readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => boolean;
-  /** Returns whether any part of the object is on the host, which decides whether a plan reports an adoption. Default: true. */
+  /**
+   * Returns whether any part of the object already exists on the host. If so, the plan shows it as adopted rather than
+   * created. Default: true.
+   */
   readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /**
    * Converts the facts into refreshed setting values. If the host's value is equivalent to the configured one, return
@@ -337,16 +368,19 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
     readonly facts: NoInfer<F>;
     readonly setting: SettingName<S>;
   }) => string | undefined;
-  /** Returns whether the facts may show a change that the host is about to roll back. A refresh then keeps the stored object. */
+  /**
+   * Returns whether the host may have an unconfirmed change that it is about to roll back automatically. If so, a
+   * refresh leaves the state unchanged.
+   */
   readonly isUnconfirmed?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /**
-   * Returns the problems to report if the object cannot be read. No other hook is called then, and nothing is changed.
-   * Default: `reportReadFailure` with the kind's name.
+   * Returns the errors to report if the object cannot be read. In that case the other hooks are skipped and the host is
+   * not changed. Defaults to `reportReadFailure` with the name of the resource type.
    */
   readonly onFailure?: (request: ReadFailureRequest<S>) => readonly (Diagnostic | Refusal)[];
-  /** Converts objects that an earlier release of the kind stored. */
+  /** Upgrades state that was written with an older schema version of this resource type. */
   readonly upgrade?: {
-    /** The current version of the stored form. The first version is 0. */
+    /** The current schema version. Versions start at 0. */
     readonly version: number;
     /**
      * Converts a stored object to the current version. The stored attributes may be missing, null, or of outdated
@@ -356,16 +390,22 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   };
 }
 
-/** The part of a request that holds the facts about an object. */
+/** The part of a hook's input that contains the data read from the host for one object. */
 export interface FactsRequest<F> {
   readonly facts: F;
-  /** The canonical names that the host reported for the queried names, where they differ. */
+  /**
+   * Maps each queried name to its canonical name on the host, such as a path with symbolic links resolved. Names that
+   * are already canonical are omitted.
+   */
   readonly realNames: RealNames | undefined;
 }
 
 /** The input of {@link StepDefinition.preconditions}. */
 export interface PreconditionRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
-  /** The object, in which values may be unknown during a plan. An externally managed setting is null or has its default. */
+  /**
+   * The planned settings, which may contain unknown values during planning. An externally managed setting is null or
+   * has its default value.
+   */
   readonly planned: Planned<S>;
   /** The planned object with all values known, or undefined while a configured value is unknown. */
   readonly known: Desired<S> | undefined;
@@ -373,7 +413,7 @@ export interface PreconditionRequest<S, F> extends FactsRequest<F>, IsSetAccesso
   readonly prior: Stored<S> | undefined;
 }
 
-/** The part of a request that holds the planned object. */
+/** The part of a hook's input that contains the planned settings. */
 export interface PlanRequest<S> extends IsSetAccessor<S> {
   readonly planned: Planned<S>;
   /** The planned object, or undefined while a configured value is unknown. Unknown computed attributes are null. */
@@ -386,13 +426,16 @@ export interface PlanRequest<S> extends IsSetAccessor<S> {
 export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F>, IsIgnoredAccessor<S> {
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
-  /** Information about the rest of the run, such as its login and the changes that other steps plan on the host. */
+  /**
+   * Information about the rest of the run, such as the SSH connection settings and the changes that other steps plan on
+   * the host.
+   */
   readonly context: PlanContext | undefined;
-  /** Whether the `preconditions` hook reported no problems. */
+  /** True if the `preconditions` hook passed. */
   readonly meetsPreconditions: boolean;
 }
 
-/** The difference between the prior and the planned object. Its values are as in the plan, without defaults. */
+/** The diff between the prior state and the planned state. Defaults are not applied to its values. */
 export type SettingsDiff<S> = ResourceDiff<S>;
 
 /** The input of {@link PlanHooks.modify}. */
@@ -410,20 +453,26 @@ export interface DecideRequest<S> extends ChangeContext {
   readonly lastApplied: Stored<S>;
   /** The planned object. Each unknown value is replaced by the last applied value. */
   readonly planned: Stored<S>;
-  /** The action that Conn3x would plan without this hook. Unlike the other fields, it takes drift into account. */
+  /**
+   * The action that Conn3x would plan without this hook. Unlike `lastApplied` and `planned`, it takes drift into
+   * account.
+   */
   readonly proposed: ChangeAction;
 }
 
 /** Hooks that run during a plan. */
 export interface PlanHooks<S, F, A, N extends string = never> {
-  /** Sets computed attributes, forces a replacement, or rejects a change. It runs without the host, and never for a deletion. */
+  /**
+   * Modifies the plan by setting computed attributes, forcing a replacement or rejecting a change. It cannot access the
+   * host, and is not called for deletions.
+   */
   readonly modify?: (request: ModifyRequest<S>) => void;
   /**
    * Returns the action for an existing object: `none`, `update` or `replace`. It runs after {@link modify}, unless a replacement
    * is already required. While an edited value is unknown, `none` is planned as an update. Default: the proposed action.
    */
   readonly decide?: (request: DecideRequest<S>) => ChangeAction;
-  /** Returns the directory on the controller that {@link modify} needs, or undefined while it is unknown. */
+  /** Returns the local directory whose contents {@link modify} needs, or undefined if its path is not known yet. */
   readonly localTree?: (request: ValidateRequest<S>) => LocalTreeRequest | undefined;
   /**
    * Returns warnings, and errors that only a plan reports. If the run changes other objects on the host, an earlier
@@ -432,8 +481,8 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
-   * Set to false to skip reading the host again when planning an update, even though the kind defines `read.onFailure`.
-   * A failed read is then only reported during the apply.
+   * Set to false to skip reading the host again when planning an update, even if `read.onFailure` is defined. Read
+   * failures are then reported during the apply instead.
    */
   readonly checksHost?: false;
   /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
@@ -464,11 +513,13 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   readonly desired: Desired<S>;
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
-  /** Like `isSet`, for the object from the state. It returns false if the object is being created. */
+  /**
+   * Returns whether a setting was set explicitly in the prior state. It returns false if the object is being created.
+   */
   readonly wasSet: (name: SettingName<S>) => boolean;
-  /** The edits and the changed dependencies that led to an update. */
+  /** The configuration edits and changed dependencies that caused this update. */
   readonly changing: ChangeContext | undefined;
-  /** The removals that other steps plan on the host. */
+  /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
 }
 
@@ -476,20 +527,26 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
 export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
   /** The object as it was last applied. */
   readonly prior: Stored<S>;
-  /** Whether Conn3x created the object's container: see {@link OccupancyHooks.createsContainer}. */
+  /**
+   * Whether Conn3x also created the object's parent, such as the file that contains a managed line. See
+   * {@link OccupancyHooks.createsContainer}.
+   */
   readonly createdContainer: boolean;
-  /** The removals that other steps plan on the host. */
+  /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
 }
 
-/** Declares when a kind deletes data that no later apply can restore. Every plan format reports such a change. */
+/**
+ * Declares which changes permanently delete data, such as dropping a database. Every plan output format highlights
+ * these changes.
+ */
 export interface DataLossHooks<S, F> {
   /**
    * The location of the data, which completes the phrase "all data in", such as `the database`. It must not contain a
    * setting's value.
    */
   readonly location: string;
-  /** Returns whether deleting the stored object deletes data. Default: true. */
+  /** Returns whether destroying this resource causes data loss. Default: true. */
   readonly onDelete?: (request: { readonly prior: Stored<S> }) => boolean;
   /**
    * Returns whether creating or updating the object deletes data, as `state = "absent"` does. Default: false.
@@ -501,7 +558,10 @@ export interface DataLossHooks<S, F> {
 
 /** The hooks that apply when a step is removed from the configuration. */
 export interface RemovalHooks<S, F, N extends string = never> {
-  /** Whether the object stays unless `on_remove` is `delete`, even if Conn3x created it. Default: false. */
+  /**
+   * If true, removing the step leaves the object on the host unless `on_remove` is `delete`, even if Conn3x created it.
+   * Default: false.
+   */
   readonly keepsByDefault?: boolean;
   /**
    * Returns the settings that represent a deletion, such as `state = "absent"`. The plan runs its checks with these
@@ -512,15 +572,15 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
    */
   readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostCheck | undefined;
-  /** Set if the objects contain data, as a database or a volume does. */
+  /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
 }
 
-/** Turns an import id into settings. */
+/** The hooks that convert an import ID into settings. */
 export interface ImportHooks<S, N extends string = never> {
   /**
-   * The accepted import ID formats for error messages, such as `NAME or USER/NAME`. Default: the id's first setting in
-   * upper case.
+   * The accepted import ID formats, such as `NAME or USER/NAME`, for use in error messages. Defaults to the upper-case
+   * name of the first setting in `id.from`.
    */
   readonly format?: string;
   /**
@@ -533,9 +593,15 @@ export interface ImportHooks<S, N extends string = never> {
 
 /** Adjusts how a plan displays an object. */
 export interface DisplayHooks<S> {
-  /** Returns the label that follows the kind's name in a plan. Default: the id. */
+  /**
+   * Returns the label that a plan shows after the step type, such as the path after `file`. Defaults to the resource's
+   * `id`.
+   */
   readonly title?: (request: { readonly settings: Displayed<S> }) => string;
-  /** Returns lines for changes that no setting shows, such as the files of a tree. `before` is empty for a new object. */
+  /**
+   * Returns extra plan lines for changes that are not visible in the settings, such as the changed files in a directory
+   * tree. `before` is empty for a new object.
+   */
   readonly details?: (request: {
     readonly before: Displayed<S>;
     readonly after: Displayed<S>;
@@ -566,13 +632,16 @@ export interface DisplayHooks<S> {
 /** The input of {@link BatchHooks.predict}. */
 export interface BatchPredictRequest<S, F> {
   readonly step: BatchStep<F, Stored<S>>;
-  /** The earlier steps of the batch that change something, in order. They may be of other kinds. */
+  /** The earlier steps in the batch that change the host, in order. They may have other resource types. */
   readonly earlier: readonly PreparedBatchStep[];
-  /** The steps in `earlier` that have the same kind as this step. */
+  /** The steps in `earlier` that have the same resource type as this step. */
   readonly earlierOfKind: readonly PreparedBatchStep<F, Stored<S>>[];
 }
 
-/** Lets consecutive steps share round trips under the embedded engine. The host is read once, before any of them is applied. */
+/**
+ * Hooks for applying consecutive steps as one batch, which saves SSH round trips. The host is read once, before the
+ * batch starts. Only Conn3x's embedded engine batches steps.
+ */
 export interface BatchHooks<S, F> {
   /**
    * Returns the step's batch group, such as `files`. Adjacent steps in the same group are applied together. Returns
@@ -589,9 +658,9 @@ export interface BatchHooks<S, F> {
 
 /** The input of {@link ExecutionHooks.result}. */
 export interface ResultRequest<S> {
-  /** The applied settings. An externally managed one is null or has its default. */
+  /** The settings that were applied. An externally managed setting is null or has its default value. */
   readonly settings: Stored<S>;
-  /** The object from the state, or undefined if it was created. */
+  /** The prior state, or undefined if this apply created the object. */
   readonly prior: Stored<S> | undefined;
   /** The responses to the operations that ran, in order. */
   readonly responses: readonly CommandResponse[];
@@ -599,9 +668,12 @@ export interface ResultRequest<S> {
 
 /** The result of an apply that cannot be read back from the host. */
 export interface ApplyResult<S, N extends string = never> {
-  /** Computed attributes that are not observed, such as the output of a command. */
+  /** Computed attributes that cannot be read back from the host, such as the output of a command. */
   readonly attributes: ReturnedValues<S, N>;
-  /** Whether the host changed. Otherwise the step keeps its revision. */
+  /**
+   * Whether the apply changed the host. If false, the step's `revision` attribute, which triggers handlers, stays the
+   * same.
+   */
   readonly changed: boolean;
 }
 
@@ -610,14 +682,17 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
-  /** Returns the service that the apply has started, if any. A handler then does not restart it again. */
+  /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */
   readonly started?: (request: {
     readonly settings: Stored<S>;
     readonly prior: Stored<S> | undefined;
     readonly before: F | A;
     readonly after: F;
   }) => ServiceStart | undefined;
-  /** Explains in complete sentences why the object still differs after its operations succeeded, if the cause is known. */
+  /**
+   * Explains why the object is still not in the desired state after a successful apply. Returns complete sentences for
+   * the error message, or undefined if the cause is unknown.
+   */
   readonly explainMismatch?: (request: {
     readonly settings: Stored<S>;
     readonly after: ReadResult<F>;

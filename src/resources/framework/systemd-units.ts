@@ -37,15 +37,15 @@ const unitFile = new RegExp(
 /** Returns the name of the unit or template that a file defines, or undefined for other files such as drop-ins. */
 const getUnitName = (path: string): string | undefined => unitFile.exec(path)?.[1];
 
-/** A running unit that was loaded from the queried file and has no other unit file to fall back on. */
+/** A running systemd unit that would be left without a unit file if the queried file were deleted. */
 interface RunningUnit {
   /** The unit's primary name, followed by all of its names including aliases. */
   readonly names: readonly string[];
 }
 
 /**
- * Finds the running units for all unit files with one `systemctl` call. A unit is omitted if another file with the same
- * name would replace its file.
+ * Finds the running units that were loaded from the given unit files, with a single `systemctl` call. A unit is omitted
+ * if systemd could fall back to a file with the same name in another directory.
  */
 const runningUnitsQuery: FactQuery<readonly RunningUnit[]> = {
   subject: ({ path }) => String(path),

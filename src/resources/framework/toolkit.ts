@@ -1,9 +1,9 @@
 /**
- * @module Helpers that the built-in kinds share, and that plug-ins may use too. They are exported through `index.ts`.
- * `src/resources/README.md` lists them by task.
+ * @module Helpers that are shared by the built-in resource types and are also available to plug-ins. They are exported
+ * through `index.ts`. `src/resources/README.md` lists them by task.
  */
 
-// Paths, directories and their protection against other users.
+// Helpers for paths and directories, including checks against tampering by other users.
 export { exitOnRefusal, enterParent, walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 export { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
 export {
@@ -108,7 +108,7 @@ export {
   validate,
 } from "./paths/write-settings.ts";
 
-// Small text files.
+// Helpers for reading and editing small text files.
 export {
   type InsertPositionSettings,
   insertionIndex,
@@ -169,7 +169,7 @@ export {
   writeText,
 } from "./text/write.ts";
 
-// Accounts and other requirements of a host.
+// Helpers for user accounts, SSH access and host prerequisites such as disk space.
 export {
   connectionScript,
   buildUnconfirmedChangeScript,
@@ -205,7 +205,7 @@ export { runAsUser } from "./run-as-user.ts";
 export { asOptional, spaceCheckThreshold } from "./requirements/check-requirement.ts";
 export { programCheckFunctions, missingProgramError } from "./missing-programs.ts";
 
-// Configuration files, systemd and the running system.
+// Helpers for configuration files, systemd and the state of the running system.
 export { buildCaseStatement } from "./case-statement.ts";
 export {
   sharedFile,

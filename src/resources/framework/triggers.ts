@@ -1,4 +1,7 @@
-/** @module Implements `triggers`, the values that make a step or action run again when they change (rules C7, C9, C13). */
+/**
+ * @module Implements the `triggers` setting, whose values make a step or handler run again when they change (rules C7,
+ * C9, C13).
+ */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { splitHostKey } from "../../values/address.ts";
@@ -7,7 +10,9 @@ import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";
 
-/** The declaration of an action's `triggers` setting, which the compiler generates from `notify`. */
+/**
+ * The schema of a handler's `triggers` setting. The compiler generates its value from the `notify` lists of the steps.
+ */
 export const actionTriggers = dynamic({
   optional: true,
   description:
@@ -30,7 +35,8 @@ export const stepTriggers = stringMap({
 export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(
   request: ModifyRequest<S>,
 ): void {
-  // The rule also uses `when`, `skipped` and `revision`, which are not among a kind's own declarations.
+  // The cast gives access to `when`, `skipped` and `revision`, which are added to every resource type and are not part
+  // of `S`.
   const diff = request.diff as unknown as ResourceDiff;
   if (diff.creating || !diff.hasChange("triggers")) return;
   const [before, after] = [diff.prior("triggers"), diff.get("triggers")];
@@ -43,10 +49,7 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   }
 }
 
-/**
- * Checks whether updating an action must run it one final time, because a notifying step was removed and no other step
- * notifies it.
- */
+/** Checks whether a handler must run one final time because the last step that notified it has been removed. */
 export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
   before.skipped !== true &&
@@ -66,9 +69,9 @@ function hasRemovedTrigger(before: Plain, after: Plain): boolean {
 }
 
 /**
- * Checks whether two trigger values are equivalent. Map keys have the form `HOST/KEY`, and the host part is ignored so
- * that renaming a host does not run the action. Entries without a revision are ignored because their steps were never
- * applied.
+ * Checks whether two `triggers` values are equivalent. Map keys have the form `HOST/KEY`, and the host part is ignored
+ * so that renaming a host does not run the handler. Null entries are ignored because they belong to steps that were
+ * never applied.
  */
 export function areTriggersEquivalent(before: Plain, after: Plain): boolean {
   if (before instanceof Unknown || after instanceof Unknown) return false;

@@ -1,6 +1,6 @@
 /**
- * @module The types of the settings that a kind's hooks receive. They are inferred from the declarations, so a misspelt or
- * mistyped setting does not compile.
+ * @module The types of the settings that a resource type's hooks receive. They are inferred from the schema, so a
+ * misspelled or mistyped setting is a compile error.
  *
  * | Type | Used | May be unknown | May be {@link ignored} |
  * |---|---|---|---|
@@ -18,7 +18,7 @@ import type { Attribute, AttributeSchema, References } from "../../values/schema
 import { Unknown } from "../../values/value.ts";
 import { hasUnknown, knownStrings, type WithoutUnknowns } from "./plain-settings.ts";
 
-/** The declarations of a kind's settings and computed attributes, by name. */
+/** The schemas of a resource type's settings and computed attributes, keyed by name. */
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
 
 /**
@@ -63,19 +63,22 @@ type IgnoredValue<A> = A extends { readonly identity: true } | { readonly inheri
 /** The configuration of a step during validation, when any value may still be unknown. */
 export type Config<S> = { readonly [K in keyof S]: MaybeUnknown<ConfiguredValue<S[K]>> };
 
-/** The settings of a step whose configuration is wholly known. */
+/** The settings of a step when its configuration does not contain any unknown values. */
 export type Settings<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> };
 
-/** The desired settings that an apply must establish on the host. */
+/** The settings that describe the desired state of the host during an apply. */
 export type Desired<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> | IgnoredValue<S[K]> };
 
 /**
- * An object from the state. A required setting that is not part of the identity can be null after an import or if the
- * host has no value for it.
+ * A resource's settings as recorded in the state. Unless it identifies the resource, even a required setting can be
+ * null, either after an import or because it is not set on the host.
  */
 export type Stored<S> = { readonly [K in keyof S]: StoredValue<S[K]> };
 
-/** An object whose identity is known. It comes from a plan, in which other values may be unknown, or from the state. */
+/**
+ * A resource's settings from a plan or from the state. The required settings that identify it, such as `path`, are
+ * always known. All other values may be unknown.
+ */
 export type Planned<S> = {
   readonly [K in keyof S]: S[K] extends RequiredIdentityFlags
     ? AttributeValueType<S[K]>
@@ -83,8 +86,8 @@ export type Planned<S> = {
 };
 
 /**
- * An object as a plan displays it. A placeholder string replaces each sensitive or unknown value. The elements of a list or map can
- * still be unknown, although this type does not show it.
+ * A resource's settings as shown in a plan. Sensitive and unknown values are replaced by placeholder strings. List and
+ * map elements can still be unknown, although the type does not reflect that.
  */
 export type Displayed<S> = { readonly [K in keyof S]?: AttributeValueType<S[K]> | string | null };
 
@@ -94,10 +97,12 @@ export type PartialValues<S> = { readonly [K in keyof S]?: AttributeValueType<S[
 /** The name of a setting. */
 export type SettingName<S> = keyof S & string;
 
-/** A name that the declaration of a setting or a path can refer to: another setting, or the `drift` block. */
+/** A name that a schema option such as `follows` can refer to: either a setting or the `drift` block. */
 export type ReferableSettingName<S> = SettingName<S> | "drift";
 
-/** Accepts the declarations `S` only if options such as `follows` and `occupies` name settings that exist. */
+/**
+ * Checks at compile time that schema options such as `follows` and `occupies` refer only to settings that exist in `S`.
+ */
 export type WithValidReferences<S> = { readonly [K in keyof S]: References<ReferableSettingName<S>> };
 
 type WhollyKnown<T> = WithoutUnknowns<Exclude<T, Ignored | null | undefined>>;
@@ -137,7 +142,10 @@ export class SettingsConverter<S> {
     return this.#withDefaults(object) as T;
   }
 
-  /** Returns the settings of a planned object, or undefined while a configured one is unknown. Unknown computed values become null. */
+  /**
+   * Returns the planned settings, or undefined if any configured value is still unknown. Unknown computed attributes
+   * are returned as null.
+   */
   known(object: PlainObject): Settings<S> | undefined {
     if (object.when instanceof Unknown) return undefined;
     const unknown = Object.keys(this.#attributes).filter((name) => hasUnknown(object[name]));
@@ -157,8 +165,8 @@ export class SettingsConverter<S> {
   }
 
   /**
-   * Merges values that a kind returned into an object. An unset setting stays null if the returned value equals its
-   * default.
+   * Merges the values returned by a hook into a resource's attributes. An unset setting stays null if the returned
+   * value equals its default.
    */
   merge(object: PlainObject, values: PartialValues<S>): PlainObject {
     const merged: Record<string, Plain> = { ...object };

@@ -4,12 +4,17 @@ import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts
 import { getFileText, type TextFile } from "../text/text-file.ts";
 import type { WriteOptions } from "../text/write.ts";
 
-/** Returns the write options for a system file, which follow trusted links and create missing parent directories. */
+/**
+ * Returns the options for writing a system file: follow trusted symbolic links and create missing parent directories.
+ */
 export const systemFile = (path: string): WriteOptions => ({ path, follow: true, parents: true });
 
-/** Declares in `occupies.paths` that a kind manages the entire content of a file. */
+/**
+ * Declares that a step manages the entire content of a file. Use it in `occupies.paths`, which detects conflicts
+ * between steps.
+ */
 export const wholeFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true, whole: {} });
-/** Declares in `occupies.paths` that a kind manages only a part of a file. */
+/** Declares that a step manages only part of a file, so other steps may also edit it. Use it in `occupies.paths`. */
 export const sharedFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true });
 
 type LinePredicate = (line: string) => boolean;

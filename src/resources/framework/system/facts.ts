@@ -10,14 +10,14 @@ import type { TextFile } from "../text/text-file.ts";
 /** The definition that is passed to {@link defineSystemQuery}. */
 export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
-  /** Returns the paths of the files that the kind writes. Symbolic links owned by root are followed. */
+  /** Returns the paths of the configuration files to read for one object. Symbolic links owned by root are followed. */
   readonly files: (subject: S) => readonly string[];
   /**
    * Builds a script that prints the live state of all requested objects as named sections. See
    * {@link buildSectionsScript}.
    */
   readonly buildScript: (subjects: readonly S[]) => Script;
-  /** Whether the script can be marked with {@link tidy}. Defaults to false. */
+  /** Whether the script cleans up after itself, as defined by {@link tidy}. Defaults to false. */
   readonly isTidy?: true;
   /**
    * Builds the facts for one object from the script's output and the file contents. The files are in the order that
@@ -26,7 +26,7 @@ export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly facts: (files: readonly TextFile[], sections: Sections, subject: S) => F;
 }
 
-/** Returns a query that reads a kind's configuration files together with the state of the running system. */
+/** Returns a query that reads configuration files and the state of the running system in one round trip. */
 export const defineSystemQuery = <F, S extends Plain, O = unknown>(
   query: SystemQuery<F, S, O>,
 ): FactQuery<F, S, O> =>

@@ -56,7 +56,10 @@ export function isRequiredAtBoot({ type, options }: FstabEntry): boolean {
   return !isOptional && !isManual && !networkType.test(type);
 }
 
-/** Returns the directories of an overlay. Colons separate lower layers, and quotes and backslashes protect special characters. */
+/**
+ * Returns the layer directories from overlayfs mount options. Lower layers are separated by colons, and special
+ * characters may be quoted or escaped with a backslash.
+ */
 export const overlayLayers = (options: readonly string[]): readonly string[] =>
   options
     .flatMap((option) => /^(?:lower|upper|work|data)dir\+?=(.*)/.exec(option)?.[1] ?? [])

@@ -1,4 +1,4 @@
-/** @module Setting checks and declarations that are shared by the system and storage kinds. */
+/** @module Validators and setting schemas that are shared by the system and storage resource types. */
 import { string } from "../../../values/schema/schema.ts";
 import { entries, matching } from "../setting-checks.ts";
 
@@ -9,7 +9,7 @@ export const environmentVariables = entries(
   matching(/^.*$/, "a single line"),
 );
 
-/** The flags of a computed attribute that records the identity of a device. */
+/** The schema options for a computed attribute that identifies a device, such as its UUID. */
 export const recordedIdentity = {
   computed: true,
   observed: true,

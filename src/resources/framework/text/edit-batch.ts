@@ -5,7 +5,10 @@ import { affectsLaterStep, pathBatch } from "../paths/path-batch.ts";
 import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
 import type { TextFile } from "./text-file.ts";
 
-/** The `execution.batch` hooks for kinds that edit a file and keep its mode and owner. */
+/**
+ * The `execution.batch` hooks for resource types that edit a file and preserve its mode and owner. They allow
+ * consecutive edits to share SSH round trips.
+ */
 export const editBatch = {
   group: pathBatch.group,
   predict({ step, earlier }: BatchedEditPredictionRequest): ReadResult<TextFile> | undefined {

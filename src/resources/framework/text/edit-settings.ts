@@ -1,4 +1,4 @@
-/** @module Settings that are shared by the kinds that edit part of a file. */
+/** @module Settings that are shared by the resource types that edit part of a file, such as `line` and `block`. */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
@@ -11,8 +11,8 @@ import { errorAt } from "../setting-diagnostics.ts";
 import { presence } from "../settings.ts";
 
 /**
- * Declares the `state` setting for part of a file. If the setting is externally managed, `apply` receives the host's
- * value.
+ * Declares the `state` setting (`present` or `absent`) for part of a file. If drift in `state` is ignored, `apply`
+ * receives the current value from the host.
  */
 export const partPresence = (absent?: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 

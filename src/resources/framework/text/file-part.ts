@@ -40,11 +40,10 @@ import {
 } from "./write.ts";
 
 /**
- * Finds and edits one part of a file. Each function throws `EditError` for content that it cannot handle safely. A missing file has
- * empty content.
- *
+ * The functions that find and edit one part of a file, such as a block or a key. They throw `EditError` if they cannot
+ * handle the content safely. A missing file is treated as empty.
  * @template L the settings that locate the part
- * @template V the settings that give its content. Null means that a setting is unset or externally managed.
+ * @template V the settings that specify its content. Null means that a setting is unset or externally managed.
  */
 export interface FilePart<L, V> {
   readonly locatedBy: readonly (keyof L & string)[];
@@ -71,8 +70,8 @@ export interface FilePart<L, V> {
 }
 
 /**
- * The settings shared by all kinds that manage part of a file. `path` is only missing if the kind sets
- * {@link FilePart.file}.
+ * The settings shared by all resource types that manage part of a file. `path` is omitted only if the type always edits
+ * the same file (see {@link FilePart.file}).
  */
 type FileSettings = Partial<WriteSettings> &
   InsertPositionSettings & {
@@ -92,8 +91,8 @@ type PlannedFilePartSettings<L, V> = {
 type RequestWithTextFile<R> = R & { readonly facts: TextFile };
 
 /**
- * Returns the step hooks that are common to all kinds that manage part of a file. Each kind must add at least
- * `occupies.id`.
+ * Returns the read, plan, apply and delete hooks shared by all resource types that manage part of a file. Each type
+ * must add at least `occupies.id`.
  */
 export function filePartHooks<L, V>(part: FilePart<L, V>) {
   return {
@@ -145,8 +144,8 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
 const empty = Buffer.alloc(0);
 
 /**
- * Returns the owner and group of a new file as requirements. They are optional because they only apply if the file is
- * missing.
+ * Returns `create_owner` and `create_group` as accounts that the plan should check for. They are optional because they
+ * are only needed if the file has to be created.
  */
 const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: FileSettings) =>
   requireOwnerAndGroup({ owner, group }).map((need) =>
@@ -190,7 +189,7 @@ function readValues<L, V>(
   const values: Partial<V> = {};
   if (found === undefined) return values;
   if (settings.state === "absent") return { ...values, state: "present" };
-  // A malformed file has no effective entries, so report drift. The plan for the repair then reports the parse error.
+  // Entries in a malformed file do not take effect, so report drift. The next plan then reports the parse error.
   if (found instanceof EditError) return { ...values, state: "absent" };
   for (const name of part.holds) if (isImport || settings[name] !== null) values[name] = found[name];
   return values;
@@ -208,8 +207,7 @@ function isUpToDate<L, V>(
 }
 
 /**
- * Returns the content with the part set or removed.
- *
+ * Returns the file content after adding, updating or removing the managed entry.
  * @throws EditError if the content cannot be edited, or if the edit is not idempotent
  */
 function editContent<L, V>(
@@ -243,7 +241,7 @@ function writePart<L, V>(
   return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
 
-/** Converts an `EditError` into a refusal for the file at `path`. */
+/** Converts an `EditError` into an operation that fails the apply with a "Cannot edit the file" error. */
 export const refuseEdit = (path: string, { message }: EditError): Refusal =>
   editFailureRefusal(path, { state: "unreadable", why: message });
 
@@ -275,7 +273,10 @@ function checkPlan<L, V>(
   );
 }
 
-/** Returns the plan's diagnostics about the operations that would write the file at `path`. */
+/**
+ * Returns the plan-time errors and warnings for a pending write to the file at `path`, such as a warning about hard
+ * links.
+ */
 export function checkWrite(
   settings: Pick<WriteSettings, "path" | "unsafe_write">,
   { file }: TextFile,
@@ -330,7 +331,10 @@ export const occupiesSystemFilePart =
     return { ...file, edits };
   };
 
-/** Like {@link occupiesSystemFilePart}, for a kind with the settings `path` and `follow`. */
+/**
+ * Declares that a step edits part of the file in its `path` setting, so that the plan can detect conflicts with other
+ * steps. For a fixed path, use {@link occupiesSystemFilePart}.
+ */
 export const occupiesFilePart =
   <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow"> =>
   (known) => ({ ...occupiesSystemFilePart(part)(known), followsLinks: known("follow") === true });
@@ -351,7 +355,7 @@ export function splitImportId(identity: string): readonly [path: string, name: s
   return [path, name.join(":")];
 }
 
-/** The `import` hooks for kinds whose import ID has the form `PATH:REGEXP`. */
+/** The `import` hooks for resource types whose import ID has the form `PATH:REGEXP`. */
 export const importByRegexp = {
   format: "PATH:REGEXP",
   parse({ id }: { readonly id: string }) {

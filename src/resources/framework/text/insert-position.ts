@@ -5,15 +5,15 @@ import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { compileRegexp } from "../regexp.ts";
 import type { TextLine } from "./lines.ts";
 
-/** The settings that position new lines. An unknown one counts as unset. */
+/** The settings that control where new lines are inserted. An unknown value is treated as unset. */
 export type InsertPositionSettings = {
   readonly insert_before?: MaybeUnknown<string> | null;
   readonly insert_after?: MaybeUnknown<string> | null;
 };
 
 /**
- * Returns the name of the anchor setting whose regular expression matches no line, or undefined if there is no such
- * setting.
+ * Returns `insert_before` or `insert_after` if that setting's regular expression does not match any line, and undefined
+ * otherwise.
  */
 export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertPositionSettings) =>
   (["insert_before", "insert_after"] as const).find((name) => {
@@ -22,7 +22,10 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertP
     return !lines.some(({ text }) => compileRegexp(regexp).test(text));
   });
 
-/** Returns the index at which to insert a new line. If the anchor matches no line, the index is the end of the file. */
+/**
+ * Returns the index at which to insert a new line. Falls back to the end of the file if `insert_before` or
+ * `insert_after` does not match any line.
+ */
 export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositionSettings): number {
   const { insert_before: before, insert_after: after } = anchors;
   if (typeof before === "string") {
@@ -39,7 +42,10 @@ export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositi
   return lines.length;
 }
 
-/** Returns a warning that an anchor setting matches no line, so that the new content will be appended. */
+/**
+ * Returns a warning that `insert_before` or `insert_after` does not match any line, so the new content will be appended
+ * to the file.
+ */
 export const unmatchedAnchorWarning = (
   path: string,
   setting: keyof InsertPositionSettings,

@@ -30,11 +30,10 @@ export const printTextFileFunction: Script = lines([
 ]);
 
 /**
- * Parses the section that one call of `c3x_print_text_file` printed.
- *
+ * Parses the output of one call to the shell function `c3x_print_text_file` into the file's content and metadata.
  * @param path the path that was passed to the shell function
- * @param name the name of the section
- * @throws ResponseError if the section is malformed or the file changed while it was being read
+ * @param name the name of the output section
+ * @throws ResponseError if the output is malformed or the file changed while it was being read
  */
 export function parseTextFile(record: Sections, path: string, name = "text"): ReadResult<TextFile> {
   const section = record.bytes(name) ?? Buffer.alloc(0);

@@ -1,5 +1,5 @@
 /**
- * @module Builds queries for kinds that read small files. A query takes one round trip, and the number of processes
+ * @module Builds queries that read small files from a host. A query takes one round trip, and the number of processes
  * does not grow with the number of files. It is safe in directories that other users can modify (see
  * `src/host/shell/walk`).
  *
@@ -32,10 +32,9 @@ import { buildSectionsScript, takeRecords } from "../query-output-sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
- * Returns the query for a kind that reads one file per object.
- *
- * @param subject returns the file's path and whether to follow a symbolic link at that path. A link is never followed
- *   if users other than root and the effective user can change it, so `true` is safe for system files.
+ * Returns a query that reads one file from the host for each resource.
+ * @param subject returns the file's path and whether to follow a symbolic link at that path. A link is only followed if
+ *   no one except root or the effective user can change it, so `true` is safe for system files.
  */
 export const defineTextFileQuery = <O>(
   subject: (settings: O) => PathQueryKey,
@@ -62,7 +61,7 @@ const filesQuery: SharedFactQuery<TextFile, PathQueryKey> = {
  */
 export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
   readonly subject: (settings: O) => S;
-  /** Returns the files to read for one object. A file that several objects share is only read once. */
+  /** Returns the files to read for one object. Files that are shared by several objects are fetched once. */
   readonly files: (subject: S) => readonly PathQueryKey[];
   /**
    * An extra query to run in the same round trip, for example to read live values. Its script must be self-contained,
@@ -73,7 +72,7 @@ export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
     /** Returns one result for each requested object, or throws a `ResponseError` if the output is malformed. */
     readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly A[];
   };
-  /** Returns advice for the error about an unreadable file, as a sentence without the final full stop. */
+  /** Returns a hint to append to the error message if a file is unreadable. Omit the final period. */
   readonly advice?: (subject: S) => string;
   /**
    * Builds the read result for one object. It is not called if any of the object's files is unreadable, because the
@@ -85,7 +84,7 @@ export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
 }
 
 /**
- * Returns the query for a kind that reads several files per object, or that needs other information in addition to the
+ * Returns a query that reads several files for each resource, or that runs an extra script in addition to reading
  * files.
  */
 export function defineTextQuery<F, S extends Plain, A = undefined, O = unknown>(

@@ -1,5 +1,5 @@
 /**
- * @module Helpers for kinds that render a whole small file from their settings. The text is stored in the computed attribute
+ * @module Helpers for steps that render a whole small file from their settings. The text is stored in the computed attribute
  * `rendered`, so that a plan shows both edits and drift as a diff of the file.
  *
  * ```ts
@@ -40,20 +40,26 @@ export const renderedText = <N extends string>(from: readonly N[]) =>
     description: "The content of the file on the host.",
   });
 
-/** Describes how a file's text is rendered from the settings `K` of the declarations `S`. */
+/**
+ * Describes how a file's content is rendered. `S` is the settings schema, and `K` names the settings that the content
+ * depends on.
+ */
 export interface TextRendering<S, K extends SettingName<S>> {
   readonly settings: S;
   readonly from: readonly K[];
-  /** Returns the text. It is called once all settings in {@link from} are known. Unset ones have their defaults. */
+  /** Returns the file's content. It is called once all settings in {@link from} are known, with defaults applied. */
   readonly render: (settings: Pick<Settings<NoInfer<S>>, NoInfer<K>>) => string;
 }
 
-/** Sets `rendered` in `plan.modify`, unless the text is externally managed and the settings have not been edited. */
+/**
+ * Sets the planned value of `rendered`, the file's content. If drift is ignored for one of its input settings, the
+ * value is only updated when the configuration has changed.
+ */
 export function planRenderedText<
   S extends SettingDeclarations & { readonly rendered: Attribute<string> },
   K extends SettingName<S>,
 >(typedDiff: SettingsDiff<NoInfer<S>>, { settings, from, render }: TextRendering<S, K>): void {
-  // TypeScript cannot resolve the types of single settings while `S` is a type parameter.
+  // The cast is needed because TypeScript cannot resolve the type of an individual setting while `S` is generic.
   const diff = typedDiff as unknown as ResourceDiff;
   if (!from.every((name) => diff.isKnown(name))) {
     diff.setNewComputed("rendered");
@@ -68,9 +74,9 @@ export function planRenderedText<
 type RenderedTextAttribute = { readonly rendered: string | null };
 
 /**
- * Returns the hooks of a kind whose object is a rendered file.
- *
- * @param file.target returns the path, which must follow from the identity of the object. Missing directories are created.
+ * Returns the read, apply and delete hooks for a resource type that renders a whole file from its settings.
+ * @param file.target returns the file's path, which must depend only on the settings that identify the resource.
+ *   Missing directories are created.
  */
 export function renderedFileHooks<R, T>(file: {
   readonly render: (settings: R) => string;

@@ -1,5 +1,5 @@
 /**
- * @module Represents a small file on a host together with its content, for kinds that edit or render files.
+ * @module Represents a small file on a host together with its content, for resource types that edit or render files.
  *
  * | Task | Module |
  * |---|---|
@@ -9,8 +9,8 @@
  * | Write, edit or remove a file | `write.ts` |
  * | Manage a whole file that is rendered from the settings | `rendered-file.ts` |
  *
- * A kind that writes a file must set `occupies.lock` to the file's path, and declare the path in its schema (`occupies`
- * or `paths`).
+ * A resource type that writes a file must set `occupies.lock` to the file's path, and declare the path in its schema
+ * (`occupies` or `paths`).
  */
 
 import { isUtf8 } from "node:buffer";

@@ -39,7 +39,7 @@ export interface WriteOptions {
 
 type OptionalWriteSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
-/** The settings that control how a file is written, with the names that they have in `conn3x_file`. */
+/** The settings that control how a file is written. The names match the settings of `conn3x_file`. */
 export type WriteSettings = {
   readonly path: string;
   readonly follow?: OptionalWriteSetting<boolean>;
@@ -52,7 +52,10 @@ export type WriteSettings = {
   readonly unsafe_write?: OptionalWriteSetting<boolean>;
 };
 
-/** Returns the options for a step's settings. An unknown or externally managed setting counts as unset. */
+/**
+ * Converts a step's settings into options for writing a file. Unknown and externally managed settings are treated as
+ * unset.
+ */
 export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
   path: settings.path,
   follow: settings.follow === true,
@@ -149,7 +152,10 @@ export function writeRemainder(
   ];
 }
 
-/** The `occupies.createsContainer` hook for kinds that edit part of a file. */
+/**
+ * Returns whether the file is missing, in which case adding an entry also creates it. This implements
+ * `occupies.createsContainer` for steps that edit part of a file.
+ */
 export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
   facts !== undefined && facts.content === undefined;
 

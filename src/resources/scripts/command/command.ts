@@ -72,7 +72,7 @@ export const commandKind = defineStep({
   plan: {
     modify: condition.modifyPlan,
     checksHost: false,
-    // The user account does not have to exist, because a guard may skip the command.
+    // The user account is optional at plan time, because `creates`, `unless` or `only_if` may skip the command.
     needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },
   apply: runUnlessGuarded,

@@ -24,11 +24,17 @@ import type { CommandStepSettings } from "./schema.ts";
 
 type PlannedCommand = Planned<CommandStepSettings>;
 
-/** The results of a command's guards. A field is undefined if its guard is not configured or was not evaluated. */
+/**
+ * The results of a command's `creates`, `unless` and `only_if` conditions. A field is undefined if its condition is not
+ * configured or was not evaluated.
+ */
 export interface GuardFacts {
   /** Whether the path in `creates` exists. */
   readonly created?: boolean;
-  /** The ownership of the path in `creates`. It is set only if another user may have created the path in advance. */
+  /**
+   * The ownership of the `creates` path. It is set only if an untrusted user may have created the path to make Conn3x
+   * skip the command.
+   */
   readonly squatter?: EntryOwnership;
   /** The exit status of the `unless` script. */
   readonly unless?: number;
@@ -89,7 +95,9 @@ export function findUntrustedResult(
   );
 }
 
-/** Explains which guards are still unmet after the command has succeeded. Returns undefined if none is unmet. */
+/**
+ * Explains why `creates` or `unless` still fails after the command has succeeded. Returns undefined if neither fails.
+ */
 export function explainUnmetGuards({ created, unless }: GuardFacts): string | undefined {
   const causes = [
     ...(created === false ? ['the path in "creates" does not exist'] : []),
@@ -145,8 +153,8 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
       ]),
     );
     if (!stdout.toString("utf8").endsWith(`${endMarker}\n`)) {
-      // The guards' own output is discarded, so anything on stderr explains why they could not start, such as an
-      // untrusted working directory.
+      // The output of `unless` and `only_if` is discarded, so anything on stderr explains why they could not start,
+      // such as an untrusted working directory.
       const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
       throw new ResponseError(
         `could not be checked: ${reason || "the unless or only_if script did not finish"}`,
@@ -162,10 +170,16 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
   },
 };
 
-/** The last line of the guard script's output. It is missing if a guard killed the shell. */
+/**
+ * The marker that is printed after the `unless` and `only_if` scripts have run. It is missing if one of them killed the
+ * shell.
+ */
 const endMarker = "conn3x-guards-end";
 
-/** Returns shell code that runs a guard in a subshell, discards its output and prints its exit status. */
+/**
+ * Returns shell code that runs an `unless` or `only_if` script in a subshell, discards its output and prints its exit
+ * status.
+ */
 const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 

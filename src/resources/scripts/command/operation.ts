@@ -16,10 +16,7 @@ export interface CommandRunSettings extends CommandSource, ExecutionSettings, Se
   readonly creates?: string | null;
 }
 
-/**
- * Returns the command that a step, handler or data source configures. The interpreter is null unless the user set it
- * explicitly.
- */
+/** Returns the settings for running a command, with `interpreter` reset to null unless the user set it explicitly. */
 export const configuredCommand = (
   settings: CommandRunSettings,
   isSet: (name: "interpreter") => boolean,
@@ -44,7 +41,9 @@ export function runCommand(settings: CommandRunSettings): CommandOperation {
   };
 }
 
-/** The maximum number of bytes that are stored for each output stream. Longer output is truncated at the start. */
+/**
+ * The maximum number of bytes of stdout, and of stderr, to store in the state. Only the end of longer output is kept.
+ */
 const maxStoredBytes = 256 * 1024;
 
 /** Returns at most the last {@link maxStoredBytes} bytes of a string, without splitting a UTF-8 character. */
@@ -56,7 +55,10 @@ function truncateToTail(text: string): string {
   return bytes.toString("utf8", start);
 }
 
-/** Returns the computed attributes for a command's response. The output is masked, or null if it is sensitive. */
+/**
+ * Converts a command's result into attributes such as `stdout` and `exit_code`. Secrets in the output are masked, and
+ * the output is null if `sensitive` is set.
+ */
 export function toResultAttributes(settings: SecretSettings, response: CommandResponse) {
   const mask = createOutputMasker(settings);
   // The output is masked before it is truncated, because truncation could split a secret.

@@ -7,7 +7,10 @@ import { commandSettings } from "./settings.ts";
 
 const guardSetting = (description: string) => string({ optional: true, hostEffect: false, description });
 
-/** The settings whose values can appear unmasked in a command's output. */
+/**
+ * The settings whose values can appear unmasked in a command's output. If one of them is sensitive, so are `stdout` and
+ * `stderr`.
+ */
 const invocationSettingNames = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
 
 export type CommandStepSettings = typeof commandStepSettings;

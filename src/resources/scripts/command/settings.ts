@@ -29,7 +29,7 @@ const checkVariableNames = (
 export const checkNotEmpty = (text: string): string | undefined =>
   text.trim() === "" ? "must not be empty" : undefined;
 
-/** The declarations that {@link commandSettings} returns. */
+/** The type of the settings schema that command steps, handlers and data sources share. */
 export type CommonCommandSettings = ReturnType<typeof commandSettings>;
 
 /**

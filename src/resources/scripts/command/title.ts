@@ -1,4 +1,4 @@
-/** @module Formats the title and the guards of a command for display in a plan. */
+/** @module Formats a command's title and its `creates`, `unless` and `only_if` conditions for display in a plan. */
 
 import type { Displayed } from "../../framework/index.ts";
 import type { CommandStepSettings } from "./schema.ts";
@@ -25,8 +25,8 @@ function summarizeLines(text: string): string {
 }
 
 /**
- * Describes a command's guards for the plan. Guards are evaluated during the apply, so earlier steps may change their
- * results.
+ * Describes a command's `creates`, `unless` and `only_if` conditions for the plan. They are evaluated during the apply,
+ * so earlier steps may change the outcome.
  */
 export const describeGuards = ({
   settings: { creates, unless, only_if },

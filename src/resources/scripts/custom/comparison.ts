@@ -50,7 +50,7 @@ export interface StateComparisonStrategy {
    * parts.
    */
   readonly written: (wanted: string, present: string) => string;
-  /** Returns a canonical form of a state, which is identical for states that compare as equal. */
+  /** Normalizes the object's content, so that equivalent text or JSON produces the same string. */
   readonly canonical: (state: string) => string;
 }
 
@@ -69,8 +69,8 @@ const textComparison: StateComparisonStrategy = {
 type ComparisonSettings = ReturnType<typeof comparisonSettings>;
 
 /**
- * Returns the comparison that `compare` and `ignore` select. A JSON comparison falls back to text if a state is not
- * valid JSON.
+ * Returns the comparison strategy for the `compare` and `ignore` settings. A JSON comparison falls back to text if
+ * either side is not valid JSON.
  */
 export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): StateComparisonStrategy {
   if (compare !== "json" && compare !== "json_subset") return textComparison;

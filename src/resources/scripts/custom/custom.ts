@@ -69,7 +69,8 @@ export const customKind = defineStep({
   read: {
     query: defineScriptQuery<CustomFacts, CustomResourceQueryKey, Planned<CustomSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
-      // An imported object has no read script yet, so it counts as present until the first apply reads it.
+      // An imported resource does not have a `read` script yet, so run the no-op `:` and treat it as existing until the
+      // first apply.
       script: (subject) => buildInvocation(toCommand(subject), subject.read ?? ":"),
       interpret: interpretReadResult,
     }),
@@ -119,8 +120,8 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
 }
 
 /**
- * The maximum size of a state that is passed in an environment variable. On Linux, execve(2) fails if a variable
- * exceeds 128 KiB.
+ * The maximum size in bytes of `$CONN3X_WANT` and `$CONN3X_PRESENT`. On Linux, execve(2) fails if an environment
+ * variable exceeds 128 KiB.
  */
 const maxVariableBytes = 100_000;
 

@@ -20,30 +20,30 @@ import {
 import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
 
-/** The exit status and output of one read script. */
+/** The exit status and output of a script that reads a resource's current state. */
 export interface ScriptResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** The settings that a read script depends on. Reads are deduplicated across steps with identical settings. */
+/** The settings that affect how a resource's `read` script runs. Steps with identical settings share a single run. */
 export type ReadScriptQueryKey = { readonly timeout: number | null; readonly user?: string | null };
 
 interface ScriptReader<F, Q, O> {
-  /** Returns the settings that the read depends on, or null if any of them is unknown. */
+  /** Returns the settings that are needed to read the resource, or null if any of them is still unknown. */
   readonly subject: (settings: O) => Q | null;
   /** Returns the `/bin/sh` script that reads the current state of one resource. */
   readonly script: (subject: Q) => string;
   readonly interpret: (result: ScriptResult, subject: Q) => ReadResult<F>;
 }
 
-/** The time limit in seconds for a read if `timeout` is not set. */
+/** The default time limit in seconds for a `read` script or an HTTP request. */
 export const defaultReadTimeout = 20;
 
 /**
- * Returns a separate pipe for a script that runs as another user. Otherwise that user could keep the shared pipe open
- * and forge the results of later scripts.
+ * Returns ` | cat` for a script that runs as another user, which gives it a separate output pipe. Otherwise that user
+ * could keep the shared pipe open and forge the results of later scripts.
  */
 const isolateOutput = ({ user }: ReadScriptQueryKey): Script => raw(typeof user === "string" ? " | cat" : "");
 

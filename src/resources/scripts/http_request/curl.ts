@@ -79,8 +79,8 @@ printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
     : request;
 
 /**
- * Returns a script that sends a request. Unless the status is 2xx, the script prints the response to standard error and
- * fails.
+ * Returns a script that sends an HTTP request. If the status is not 2xx, the script prints the response to standard
+ * error and fails.
  */
 export const buildCheckedCurlScript = (
   settings: CurlSettings,

@@ -34,8 +34,8 @@ const formatLine = ({ enabled, schedule, command }: CronJob, prefix: string): st
 /**
  * Returns the prefix that identifies a job in a crontab. It passes the job's name to the shell's no-op command `:`.
  *
- * A comment would not work. Tools that sort lines would separate a preceding comment from its job, and a trailing
- * comment would become standard input after a `%`.
+ * A comment would not work as a marker. Sorting the crontab would separate a comment line from its job, and cron would
+ * pass a trailing comment to standard input if the command contains `%`.
  */
 const jobMarker = (name: string): string => `: conn3x ${name};`;
 

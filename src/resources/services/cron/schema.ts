@@ -16,7 +16,10 @@ import {
 import { canQuote, normalizeSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
 
-/** The maximum length of a command in bytes. Debian's cron allows 998 bytes, which must also hold the job's name. */
+/**
+ * The maximum length of a command in bytes. Debian's cron allows 998 bytes, and part of that is reserved for the prefix
+ * that contains the job's name.
+ */
 const maxCommandBytes = 900;
 
 const checkCommand: Check<string> = (command, show) => {
@@ -34,7 +37,7 @@ const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
 
 /**
  * The maximum combined length of a variable's name and value in bytes. Debian's cron silently truncates the line after
- * 998 bytes, and the `=` and quotes need three.
+ * 998 bytes, three of which are needed for the `=` and the quotes.
  */
 const maxVariableBytes = 995;
 

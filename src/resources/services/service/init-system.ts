@@ -11,7 +11,9 @@ export interface ServiceFacts {
    */
   readonly id?: string;
   readonly exists: boolean;
-  /** The most similar unit name on the host. It is set only if the service does not exist. */
+  /**
+   * The most similar unit name on the host, for a "did you mean" hint. It is set only if the service does not exist.
+   */
   readonly similar?: string;
   readonly running: boolean;
   /** Whether the service is an inactive oneshot unit that has not failed. Such a unit may or may not have run. */
@@ -27,17 +29,17 @@ export interface ServiceFacts {
   /** Whether the service supports reloading its configuration, or undefined if the init system does not report that. */
   readonly canReload?: boolean;
   /**
-   * True if the service is known to have no socket unit. In that case, no socket needs to be restarted after a
-   * configuration change.
+   * True if the service definitely does not have a socket unit, so there is no socket to restart after a configuration
+   * change.
    */
   readonly hasNoSocket?: true;
-  /** The units listed in `Also=`, if the `[Install]` section contains no other setting. */
+  /** The units listed in `Also=`. It is set only if `Also=` is the sole setting in the unit's `[Install]` section. */
   readonly also?: readonly string[];
   /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
   readonly fileState?: string;
   /**
-   * The exit status and last log lines of the service, from {@link InitSystem.queryLastRun}. They are read only to
-   * explain why a service stopped right after it was started.
+   * The exit status and last log lines of the service, from {@link InitSystem.queryLastRun}. They are fetched only if
+   * the service stopped right after starting, to explain the failure.
    */
   readonly lastRun?: string;
 }
@@ -57,7 +59,7 @@ export interface InitSystem {
    * @throws ResponseError if the output is incomplete or malformed
    */
   readonly parse: (output: string, units: readonly string[]) => readonly ServiceFacts[];
-  /** Returns a script that prints the units listed in a unit's `Also=` setting. Only systemd provides it. */
+  /** Returns a script that prints the units listed in a unit's `Also=` setting. It is only implemented for systemd. */
   readonly queryAlso?: (unit: string) => Script;
   /** Returns a script that prints the properties of a service's last run, an empty line, and its last log lines. */
   readonly queryLastRun?: (unit: string) => Script;
@@ -84,8 +86,8 @@ export interface InitSystem {
    */
   readonly checkRunning?: (unit: string) => Script;
   /**
-   * The {@link restart} and {@link settle} scripts without their health check, so that it can run separately. The
-   * `watch` script is that check, and fails if the service does not stay up.
+   * Variants of the {@link restart} and {@link settle} scripts that omit the health check, so that the check can run
+   * separately. The `watch` script performs the check, and fails if the service does not stay up.
    */
   readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string) => Script;
