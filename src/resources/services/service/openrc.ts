@@ -10,8 +10,8 @@ import { parseStatusLines } from "./status-lines.ts";
 import { requireStillRunning } from "./verify-still-running.ts";
 
 /**
- * Returns a script that fails if the service dies right after an action. Status 8 (`inactive`) is accepted, because it
- * means that the service has started and is waiting.
+ * Returns a script that fails if the service dies right after a start, restart or reload. Exit status 8 (`inactive`) is
+ * accepted, because in OpenRC it means that the service has started and is waiting.
  */
 const verifyStaysUp = (unit: string) =>
   requireStillRunning(unit, script`rc-service ${unit} status || [ $? = 8 ]`, raw("true"));

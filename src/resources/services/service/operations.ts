@@ -20,7 +20,7 @@ export type DesiredServiceState = Pick<Planned<ServiceSettings>, "name" | "runni
 
 type PriorServiceState = { readonly running: boolean | null } | undefined;
 
-/** The reason why a service cannot reach its desired state. Both the plan and the apply check for it. */
+/** Describes why a service cannot reach its desired state, for example because it is masked. */
 interface PreconditionError {
   readonly attribute: string;
   readonly code: string;
@@ -114,7 +114,9 @@ export function checkService(desired: DesiredServiceState, facts: ServiceFacts):
 
 const getInitSystem = ({ init }: ServiceFacts): InitSystem => initSystems.find(({ name }) => name === init)!;
 
-/** Returns the operations that bring a service into a state that {@link checkService} has accepted. */
+/**
+ * Returns the operations that start, stop, enable, disable, mask or unmask a service. Call {@link checkService} first.
+ */
 export function changeService(
   desired: DesiredServiceState,
   facts: ServiceFacts,

@@ -12,8 +12,8 @@ export interface RunLevelLinks {
 }
 
 /**
- * Returns a script that prints the input for {@link parseRunLevelLinks}, followed by an empty line. It uses only shell
- * builtins.
+ * Returns a script that reports which services have an init script and which of them start at boot. The output ends
+ * with an empty line. The script uses only shell builtins.
  */
 export const printLinks = (units: readonly string[]): Script => script`echo links
 for u in ${units}; do

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_service`.
- */
+/** @module Declares the settings of `conn3x_service`. */
 import { bool, onRemoveKeepByDefault } from "../../framework/index.ts";
 import { serviceName } from "./name-setting.ts";
 

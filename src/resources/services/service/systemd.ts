@@ -60,7 +60,7 @@ const withCanonicalName = (verb: string) => (unit: string) =>
 id=$(systemctl show -p Id -- ${unit})
 systemctl ${verb} -- "\${id#Id=}"`;
 
-/** The number of journal lines that are reported for a failed unit. */
+/** The number of journal lines to include in the error message when a unit fails. */
 const journalLineCount = 10;
 
 const lastRunProperties = [
@@ -94,14 +94,14 @@ const restart = (unit: string): Script =>
     script`if [ $# = 1 ]; then systemctl restart -- ${selectedUnits}; else ${stopAndStart}; fi`,
   ]);
 
-/** The units to act on, which the script keeps in its positional parameters. */
+/** The shell expression for the units to restart, which the restart script stores in its positional parameters. */
 const selectedUnits = raw('"$@"');
 const hasSockets = raw("[ $# != 1 ]");
 const stopAndStart = script`systemctl stop -- ${selectedUnits} && systemctl start -- ${selectedUnits}`;
 
 /**
- * Returns the script that replaces a restart for a service that has just been started. It restarts the service and its
- * sockets only if a socket still uses an outdated unit file.
+ * Returns the script that a restart handler runs if this apply has only just started the service. A restart would
+ * normally be redundant, so it happens only if one of the service's sockets still uses an outdated unit file.
  */
 const settle = (unit: string): Script =>
   lines([
@@ -136,8 +136,8 @@ done
 set -- "$@" ${service}`;
 
 /**
- * The number of times that a service is polled in the second after an action. The interval equals systemd's default
- * restart delay of 100 ms.
+ * The number of times to poll a service during the first second after a start, restart or reload. This gives an
+ * interval of 100 ms, which is systemd's default restart delay.
  */
 const pollCount = 10;
 
@@ -198,7 +198,8 @@ export const systemd: InitSystem = {
       script`systemctl show ${properties.map((name) => `--property=${name}`)} -- ${units}`,
     ]),
   parse: parseSystemd,
-  // Drop-ins are not searched, because systemd ignores their [Install] sections (systemd.unit(5)).
+  // Read `Also=` from the main unit file only, because systemd ignores [Install] sections in drop-ins
+  // (systemd.unit(5)).
   queryAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
 sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
   queryLastRun: (
@@ -214,8 +215,8 @@ ${verifyStaysUp(unit)}`,
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
 ${verifyStaysUp(unit)}`,
-  // The service was already health-checked when it was started. Poll it again only if `settle` had to restart it
-  // together with its sockets.
+  // This replaces a restart if the apply has just started the service. That start included a health check, so poll
+  // again only if the service had to be restarted along with its sockets.
   settle: (unit) => script`${settle(unit)} || exit
 ${verifyStaysUp(unit, hasSockets)}`,
   checkRunning: (unit) => verifyStaysUp(unit, raw("false")),

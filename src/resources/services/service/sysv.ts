@@ -13,8 +13,8 @@ import { requireStillRunning } from "./verify-still-running.ts";
 const startAtBootFunction = raw(sysvLibrary);
 
 /**
- * Returns a script that fails if the service dies right after an action. The check is skipped if the init script has no
- * `status` action.
+ * Returns a script that fails if the service dies right after a start, restart or reload. The check is skipped if the
+ * init script does not support `status`.
  */
 const verifyStaysUp = (unit: string) =>
   requireStillRunning(
@@ -23,7 +23,10 @@ const verifyStaysUp = (unit: string) =>
     script`grep -Eq '(^|[|("[:blank:]])status[|)"]' /etc/init.d/${unit}`,
   );
 
-/** These scripts of sysvinit and BusyBox are not services. They start or stop a whole runlevel, even when called with `status`. */
+/**
+ * Init scripts that must never be queried as services. In sysvinit and BusyBox, they start or stop a whole runlevel,
+ * even when called with `status`.
+ */
 const runlevelScripts = raw("rc | rcS | rcK");
 
 export const sysv: InitSystem = {

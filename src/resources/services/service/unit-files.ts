@@ -8,7 +8,10 @@
 import { raw, type Script, script } from "../../framework/index.ts";
 import unitFilesLibrary from "./unit-files.sh";
 
-/** The locations of unit files and of generator input. Directories that systemd itself writes to are excluded. */
+/**
+ * The paths to check for changes that require a daemon-reload: unit directories, and files that systemd generates units
+ * from. Directories that systemd itself writes to are excluded.
+ */
 const unitSources = [
   "/etc/systemd/system",
   "/etc/systemd/system.attached",
@@ -23,7 +26,7 @@ const unitSources = [
 ];
 
 /**
- * The paths whose timestamps show when systemd last loaded all units. The first path exists since version 250. Older
+ * The paths whose timestamps show when systemd last reloaded its units. The first one was added in systemd 250. Older
  * versions recreate the generator directories on every reload.
  */
 const reloadStamps = [
@@ -48,5 +51,8 @@ else changed='=yes'
 fi
 case $changed in *=yes* | *=not-found*) systemctl daemon-reload ;; esac`;
 
-/** Shell code that defines the function `c3x_runs_with_old_files`. */
+/**
+ * Defines the shell function `c3x_runs_with_old_files`, which checks whether a running unit still uses outdated unit
+ * files.
+ */
 export const oldFilesFunction: Script = raw(unitFilesLibrary);

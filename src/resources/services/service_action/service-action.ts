@@ -126,8 +126,8 @@ function runAction(settings: ResolvedServiceActionSettings, fresh?: ServiceStart
 }
 
 /**
- * Splits a restart into two scripts: the restart itself, and a health check that the service stays up. A reload is not
- * split, because it skips a stopped service, for which the health check must not run.
+ * Splits a restart into two scripts: the restart itself, and a health check that verifies that the service stays up.
+ * Reloads are not split, because reloading a stopped service is a no-op and must not trigger the health check.
  */
 function runInParts(settings: ResolvedServiceActionSettings, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;

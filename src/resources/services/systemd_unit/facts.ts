@@ -21,8 +21,8 @@ export type UnitQueryKey = readonly [unit: string, ...files: string[]];
 export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
 
 /**
- * Returns a unit name that systemd can load. A template gets a placeholder instance name, because systemd loads only
- * instances.
+ * Converts a template name such as `worker@.service` to `worker@instance.service`, because systemd cannot load a bare
+ * template. Other names are returned unchanged.
  */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 

@@ -1,6 +1,4 @@
-/**
- * @module Operations on unit files, which `systemd_unit` and `timer` share.
- */
+/** @module Writes, verifies and removes systemd unit files for the `systemd_unit` and `timer` steps. */
 
 import { posix } from "node:path";
 import {

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_systemd_unit`.
- */
+/** @module Declares the settings of `conn3x_systemd_unit`. */
 import { bool, matching, onRemove, string } from "../../framework/index.ts";
 
 export type UnitSettings = typeof unitSettings;

@@ -153,7 +153,6 @@ function validateUnit({
   return [errorAt("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
 }
 
-/** The settings of a unit, apart from its content. */
 type UnitSettingsWithoutContent = Omit<Stored<UnitSettings>, "content">;
 
 const serviceState = ({ name, running, enabled }: UnitSettingsWithoutContent) => ({
@@ -164,8 +163,8 @@ const serviceState = ({ name, running, enabled }: UnitSettingsWithoutContent) =>
 });
 
 /**
- * Predicts the unit's state after its file is written. A new unit file makes the unit exist, whereas a drop-in does
- * not.
+ * Predicts the unit's state after the step has written its file. Writing a full unit file creates the unit, but writing
+ * a drop-in does not.
  */
 const predictUnitFacts = ({ drop_in }: UnitSettingsWithoutContent, unit: ServiceFacts): ServiceFacts =>
   drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_timer`.
- */
+/** @module Declares the settings of `conn3x_timer`. */
 
 import {
   accountName,

@@ -146,8 +146,9 @@ function installTimer({
 }
 
 /**
- * Returns an operation that checks the timer's working directory. Under a world-writable directory such as `/tmp`, any
- * user could create it first. It must therefore already exist there, and be owned by root or the timer's user.
+ * Returns an operation that checks the timer's working directory. If the directory is under a world-writable path such
+ * as `/tmp`, it must already exist and be owned by root or the timer's user. Otherwise an attacker could create it
+ * first.
  */
 function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   const { cwd } = desired;

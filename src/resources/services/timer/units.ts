@@ -21,7 +21,8 @@ export const splitUnits = (rendered: string): readonly string[] => rendered.spli
 const quoted = (text: string): string => JSON.stringify(text);
 
 /**
- * Formats a section of a unit file. Null settings are omitted, and `%` is escaped because it would start a specifier.
+ * Formats a section of a unit file, omitting null settings. `%` is escaped so that systemd does not expand it as a
+ * specifier such as `%n`.
  */
 const section = (name: string, settings: readonly (readonly [string, string | boolean | null])[]): string =>
   [

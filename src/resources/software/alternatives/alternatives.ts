@@ -121,7 +121,10 @@ const alternativesOperation = (purpose: string, links: readonly string[], body: 
   dedicatedChannel: true,
 });
 
-/** Returns the arguments of `--install`, which replaces the whole entry, or undefined if the entry is up to date. */
+/**
+ * Returns the arguments for `update-alternatives --install`, or undefined if the alternative is already registered with
+ * the desired link, priority and secondary links.
+ */
 function buildInstallArguments(
   desired: Desired<AlternativesSettings>,
   path: string,
@@ -168,8 +171,8 @@ function selectAlternative({
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
-  // Root may later run the selected program, so no other user may be able to modify it. If a target is a directory,
-  // such as a JDK's home, every file in it is checked.
+  // Root may later run the selected program, so verify that other users cannot modify it. If a link points to a
+  // directory, such as a JDK's home, every file in it is checked.
   const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
   return [alternativesOperation(`select ${path} for ${name}`, links, body)];

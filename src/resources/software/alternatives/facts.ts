@@ -21,13 +21,16 @@ export interface AlternativesFacts {
   readonly hasTool: boolean;
   readonly group: AlternativesGroup | undefined;
   /**
-   * The path of the selected program. It is undefined if the generic link or the link in /etc/alternatives is missing
-   * or has been redirected.
+   * The path of the currently selected program. It is undefined if the group's main link (such as /usr/bin/editor) or
+   * its link in /etc/alternatives is missing or was changed by hand.
    */
   readonly selected: string | undefined;
   /** Whether the configured path is a registered alternative in the group. */
   readonly isRegistered: boolean;
-  /** The names of all groups on the host. They are read only if the configured group does not exist. */
+  /**
+   * The names of all alternatives groups on the host, for "did you mean" suggestions. The list is empty if the
+   * configured group exists.
+   */
   readonly names: readonly string[];
 }
 

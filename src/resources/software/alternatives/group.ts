@@ -1,24 +1,26 @@
-/** @module Parses the administrative file of an alternatives group. */
+/** @module Parses the state file that update-alternatives keeps for each group, such as `editor`. */
 /** A program that is registered in an alternatives group. */
 export interface RegisteredAlternative {
   readonly priority: number;
-  /** The targets of the follower links, keyed by link path. */
+  /** The targets of the secondary (`--slave`) links, keyed by link path. */
   readonly followers: Readonly<Record<string, string>>;
 }
 
 export interface AlternativesGroup {
   readonly isManual: boolean;
   readonly link: string;
-  /** The names of the follower links, keyed by link path. */
+  /** The names of the secondary (`--slave`) links, keyed by link path. */
   readonly followerNames: ReadonlyMap<string, string>;
   /** The registered alternatives, keyed by program path. */
   readonly candidates: ReadonlyMap<string, RegisteredAlternative>;
 }
 
 /**
- * Parses the lines of an administrative file. The file starts with the mode and the generic link, followed by the name
- * and link of each follower and an empty line. Each candidate then has a path, a priority (`@FAMILY@PRIORITY SERVICE`
- * on Red Hat) and one line per follower. That line is empty if the candidate does not provide the follower.
+ * Parses the state file that update-alternatives keeps for a group. The file contains, in order:
+ * - the mode and the main link;
+ * - the name and path of each secondary (`--slave`) link, followed by an empty line;
+ * - for each alternative: its path, its priority (`@FAMILY@PRIORITY SERVICE` on Red Hat), and one line per secondary
+ *   link with the target, which may be empty.
  */
 export function parseGroup([mode, link = "", ...rest]: readonly string[]): AlternativesGroup {
   const followerNames = new Map<string, string>();

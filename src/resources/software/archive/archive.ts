@@ -134,8 +134,8 @@ const fingerprintInputs = [...contentSettings, "source_sha256"] as const;
 type FingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInputs)[number]>;
 
 /**
- * Hashes the settings that affect the extracted files, to detect when the archive must be extracted again. The hash
- * covers the archive's checksum if there is one, and otherwise its URL or path.
+ * Hashes the settings that affect the extracted files, to detect when the archive must be extracted again. The archive
+ * itself is identified by its checksum if available, and otherwise by its URL or path.
  */
 function computeFingerprint(settings: FingerprintInputs): string {
   const digests = new Set([settings.source_sha256, parseDigest(settings.checksum)].filter(Boolean));

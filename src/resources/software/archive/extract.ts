@@ -39,7 +39,9 @@ find tree ! -type d ${others} -exec rm -f {} + || exit
 find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
 }
 
-/** Names the archive in messages. A URL is omitted because it may contain a token. */
+/**
+ * Returns a description of the archive for error messages. The URL is never included, because it may contain a token.
+ */
 function describeArchive({ path, url, host_source: hostSource }: Desired<ArchiveSettings>): string {
   if (hostSource !== null) return `the archive ${hostSource}`;
   return `the ${url === null ? "uploaded" : "downloaded"} archive for ${path}`;
@@ -50,7 +52,7 @@ export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
 
 /**
  * Returns a script that extracts the archive to `./tree` and applies `strip`, `include` and `exclude`. The script exits
- * on failure, and requires `programCheckFunctions`.
+ * on failure. The caller must include the shell helpers from `programCheckFunctions` first.
  */
 export function extract(desired: Desired<ArchiveSettings>): Script {
   const include = desired.include ?? [];

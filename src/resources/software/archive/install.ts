@@ -32,16 +32,19 @@ import stagingLibrary from "./staging.sh";
 /** Returns the host path to which an archive from the controller is uploaded before extraction. */
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
 
-/** Returns a script that sets `manifest` and `prefix`, and defines the functions for staging directories. */
+/**
+ * Returns shell code that defines the helpers for the temporary directories that an archive is extracted into. It also
+ * sets the `manifest` and `prefix` variables that they use.
+ */
 const stagingFunctions = (
   manifest: string,
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
 ${raw(stagingLibrary)}`;
 
 /**
- * An awk program that compares the previous manifest, the destination directory and the new archive. It writes the new
- * manifest and a list of files to delete. It fails if a directory would replace a file or vice versa, unless that path
- * came from the previous archive.
+ * An awk program that compares the previously extracted files, the destination directory and the new archive. It writes
+ * the new manifest (the list of extracted files) and a list of files to delete. It fails if a directory would replace a
+ * file or vice versa, unless that path came from the previous archive.
  */
 const reconcileProgram = `${parseEntryRule}
 input == "old" { old[path] = $0; ours[path] = part[1] == "new"; wasDirectory[path] = part[2] ~ /^4/; next }
@@ -90,8 +93,9 @@ ${verifyChecksum(checksum, file)}`;
 }
 
 /**
- * A script that changes the owner of the directories that a previous extraction created. It skips directories whose
- * owner was changed since then, and runs chown from inside each one to avoid symlink races.
+ * A script that applies the configured owner to the directories that a previous extraction created. It skips
+ * directories whose owner has since been changed on the host. To avoid symlink races, it runs chown from inside each
+ * directory.
  */
 const chownDirectories = script`awk ${`${parseEntryRule} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
   while IFS= read -r line; do
@@ -120,8 +124,8 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
   done <obsolete >removable && mv -f removable obsolete || exit`;
 
 /**
- * Returns a script that fetches and extracts the archive, removes obsolete files, and records the manifest and the
- * fingerprint.
+ * Returns a script that fetches and extracts the archive and removes files left over from the previous version. It then
+ * saves the list of extracted files and a hash of the settings, so that later runs can detect changes.
  */
 export function installArchive(
   desired: Desired<ArchiveSettings>,

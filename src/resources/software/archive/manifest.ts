@@ -29,7 +29,10 @@ import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
 
 export interface ArchiveFacts {
-  /** The path of the manifest, which may not exist yet. */
+  /**
+   * The host path of the manifest, which lists the extracted files. The file does not exist before the first
+   * extraction.
+   */
   readonly manifest: string;
   /**
    * The hash of the settings that were used for the last extraction, or undefined if the archive has not been
@@ -54,8 +57,8 @@ export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" 
 export const statFormat = "%f:%u:%g:%s:%Y %n";
 
 /**
- * Defines the shell function `c3x_stat_listed MANIFEST…`, which runs stat on each file in the manifests. Missing files
- * are skipped.
+ * Defines the shell function `c3x_stat_listed MANIFEST…`, which runs stat on every extracted file that the given
+ * manifest files list. Missing files are skipped.
  */
 export const statListedFunction: Script = script`export LC_ALL=C
 c3x_stat_listed() {
@@ -66,8 +69,8 @@ c3x_stat_listed() {
 export const parseEntryRule = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
 
 /**
- * An awk program that prints the manifest entries that differ on the host. A directory only has to exist, because its
- * modification time changes with its content and other steps may set its mode.
+ * An awk program that prints the extracted files that have changed on the host. Directories are only checked for
+ * existence, because their modification time changes with their contents and other steps may set their mode.
  */
 const compareProgram = `${parseEntryRule}
 !listed { now[path] = $1; next }

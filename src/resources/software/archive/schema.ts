@@ -33,8 +33,9 @@ export const contentSettings = [
 ] as const;
 
 /**
- * The schema flags of the settings that select the archive and its files. Only a change of the derived `fingerprint`
- * causes a new extraction. For example, switching to a mirror with the same checksum does not.
+ * Schema flags shared by settings such as `url` and `strip`. Changing one of them extracts the archive again only if
+ * the computed `fingerprint` attribute changes too. For example, switching to a mirror with the same checksum has no
+ * effect.
  */
 const contentFlags = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 

@@ -134,8 +134,8 @@ function checkQuestionType({
 }
 
 /**
- * Warns about a question or choice that is not in the package's templates. This is not an error, because packages can
- * also register questions that their templates do not list.
+ * Warns about a likely typo if the debconf question or the selected choice is not in the package's debconf templates.
+ * This is not an error, because packages can also register questions at run time.
  */
 function warnAboutMisspellings(
   planned: Planned<DebconfSettings>,
@@ -170,7 +170,7 @@ function warnAboutMisspellings(
   ];
 }
 
-/** Returns an operation whose body can call the functions of `debconf.sh`. */
+/** Wraps a script in an operation that checks for root and loads the shell helpers from `debconf.sh` first. */
 const debconfOperation = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
   do: "script",
   script: script`${requireRootScript}

@@ -27,8 +27,8 @@ export interface DebconfFacts {
       }
     | undefined;
   /**
-   * The package's templates, keyed by name. They are read only during a plan, and the map is empty if the package is
-   * not installed.
+   * The package's debconf templates, keyed by question name. They are only fetched during a plan. The map is empty if
+   * the package is not installed.
    */
   readonly templates?: ReadonlyMap<string, DebconfRecord>;
 }

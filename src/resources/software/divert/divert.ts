@@ -65,7 +65,7 @@ const divertSettings = {
 
 interface DivertFacts {
   readonly hasDpkg: boolean;
-  /** The target of the diversion, or undefined if the path is not diverted. */
+  /** The path that dpkg diverts the file to, or undefined if the file is not diverted. */
   readonly to: string | undefined;
   /**
    * The package that owns the diversion, or {@link localHolder} for a local diversion. It is undefined if the path is
@@ -198,8 +198,8 @@ c3x_divert $how --divert ${to} --add`;
 }
 
 /**
- * Returns a script that moves a diversion to a new target. dpkg-divert cannot update a diversion, so it is removed and
- * added again. The replacement file at the original path is never moved.
+ * Returns a script that changes the path that a file is diverted to. dpkg-divert cannot update a diversion, so the
+ * script removes it and adds it again. The file at the original path is left untouched.
  */
 const retarget = (
   old: string,

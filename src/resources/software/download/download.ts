@@ -67,7 +67,7 @@ export const downloadKind = defineStep({
       facts.kind === "dangling"
         ? {}
         : {
-            // An import cannot determine where the file came from.
+            // After an import, `url` is empty because the host has no record of where the file came from.
             url: settings.url ?? "",
             ...observeMetadata(facts, settings),
             sha256: facts.sha256 ?? null,
@@ -83,7 +83,10 @@ export const downloadKind = defineStep({
   import: pathImport,
 });
 
-/** Plans `sha256`. The apply downloads the file if that value is unknown or differs from the host's. */
+/**
+ * Computes the planned value of `sha256`. The apply downloads the file if this value is unknown or differs from the
+ * checksum of the file on the host.
+ */
 function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
   const digest = parseDigest(definiteValue(diff.get("checksum")));
   const isEdited = hasAnyChange(

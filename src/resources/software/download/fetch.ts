@@ -71,8 +71,8 @@ export const checkChecksum = (checksum: string): string | undefined =>
 const defaultAttempts = 3;
 
 /**
- * The schema flags of settings that affect only how a file is downloaded. Changing such a setting does not trigger a
- * new download.
+ * Schema flags shared by settings such as `proxy` and `headers`, which only affect how a file is downloaded. Changing
+ * such a setting does not trigger a new download.
  */
 const transferFlags = { optional: true, hostEffect: false } as const;
 
@@ -135,7 +135,7 @@ export const fetchSettings = {
   timeout,
 };
 
-/** The URL to fetch, and the settings of the transfer. A missing setting counts as unset. */
+/** The URL to download, plus optional settings such as the checksum, headers and proxy. */
 type FetchRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
 
 /**
@@ -152,7 +152,7 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
 
 /**
  * curl's exit status for an unusable CA file. Conn3x exits with the same status if other users can modify the CA file,
- * so that {@link fetchAdvice} covers both cases.
+ * so that a single error hint covers both cases.
  */
 const badCaFileStatus = 77;
 
@@ -170,7 +170,8 @@ export function downloadToFile(settings: FetchRequest, file: Script): Script {
     ca_file: authorities = null,
     authorization = null,
   } = settings;
-  // A checksum protects the content, but not the credentials of the request.
+  // Verify that other users cannot modify the CA file, unless a checksum already protects the download. A checksum does
+  // not protect credentials, so always verify the file if `authorization` is set.
   const needsTrust = parseDigest(checksum) === undefined || authorization !== null;
   return lines([
     ...(authorities !== null && needsTrust

@@ -100,7 +100,9 @@ function checkProgramAndRemote({
   ];
 }
 
-/** Returns the arguments of each flatpak(1) command that has to run. */
+/**
+ * Returns the flatpak(1) commands that bring the application into the desired state, as one argument list per command.
+ */
 function listCommands(
   desired: Desired<FlatpakSettings>,
   { installed, remotes }: FlatpakFacts,
@@ -109,7 +111,8 @@ function listCommands(
   if (desired.state === "absent") return installed.map(({ ref }) => ["uninstall", ...commonFlags, ref]);
   const { remote, remote_url: url, commit } = desired;
   const [found] = installed;
-  // A slash forces an exact match. Without it, flatpak would install an application with a similar name.
+  // Append `//` to a bare ID to force an exact match. Otherwise flatpak could install an application with a similar
+  // name.
   const ref = found?.ref ?? desired.name.replace(/^[^/]*$/, "$&//");
   const installs = found === undefined || (remote !== null && remote !== found.remote);
   return [

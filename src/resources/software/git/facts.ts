@@ -44,7 +44,9 @@ import trustLibrary from "./trust.sh";
 
 export interface GitFacts extends ResolvedDirectory {
   readonly hasGit: boolean;
-  /** Whether the path is a file, or a non-empty directory that is not a checkout. */
+  /**
+   * Whether the path is unusable for a clone, because it is a file or a non-empty directory without a Git repository.
+   */
   readonly isOccupied: boolean;
   /** The state of the checkout, or undefined if no commit is checked out. */
   readonly checkout?: GitCheckoutStatus;
@@ -61,11 +63,11 @@ export interface GitCheckoutStatus {
   readonly url: string;
   readonly commit: string;
   readonly branch: string | null;
-  /** The owner of the directory. It is read only if the step sets `owner`. */
+  /** The owner of the checkout directory. It is undefined unless the step sets `owner`. */
   readonly owner?: string | undefined;
   /**
-   * The ownership of the checkout directory, used to detect squatting. It is set only in locations such as `/tmp`,
-   * where any user could have created the directory first.
+   * The ownership of the checkout directory, used to detect that another user created it first. It is only set in
+   * world-writable locations such as `/tmp`.
    */
   readonly squatter?: EntryOwnership | undefined;
   readonly editedFiles: readonly string[];
@@ -73,11 +75,11 @@ export interface GitCheckoutStatus {
   readonly staleSubmodules: readonly string[];
 }
 
-/** Shell functions that verify that no other user can modify a checkout or a local repository. */
+/** Shell functions that verify that other users cannot modify a checkout or a local repository. */
 export const gitTrustChecks: Script = lines([trustChecks, raw(trustLibrary)]);
 
 /**
- * Sets up the environment so that git never prompts, takes no optional locks, and ignores repositories in parent directories.
+ * Returns shell code that stops git from prompting, taking optional locks, or using a repository in a parent directory.
  *
  * @param key the path of the private SSH key on the host
  */
@@ -94,9 +96,10 @@ export GIT_SSH_COMMAND=${ssh}`
 }
 
 /**
- * Returns a script that lets git fetch from a root-owned local repository, by setting `c3x_upload` to an extra option.
- * Some versions of git, including Debian 12's, refuse to read a repository of another user, even root. Run
- * `c3x_require_trusted_url` first, or a symbolic link could expose any of root's repositories.
+ * Returns a script that lets git fetch from a root-owned local repository, by storing an `--upload-pack` option in
+ * `c3x_upload`. Some versions of git, including Debian 12's, refuse to read a repository that another user owns, even
+ * if that user is root. Run `c3x_require_trusted_url` first, or a symbolic link could expose any of root's
+ * repositories.
  */
 export function allowRootOwnedRepository(url: string): Script {
   const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
@@ -150,7 +153,7 @@ export const gitFacts: FactQuery<GitFacts, GitQueryKey, Planned<GitSettings>> = 
       functions,
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseGitFacts),
-  // A manually configured remote URL may contain a password.
+  // Keep the query output out of error messages, because a manually configured remote URL may contain a password.
   hidesResponse: true,
 };
 

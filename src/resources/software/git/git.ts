@@ -233,8 +233,8 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   const untrustedRefusal = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
   if (untrustedRefusal !== undefined) return [untrustedRefusal];
   const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
-  // If the drift mode is "warn" and neither `url` nor `ref` has changed, stay on the commit that is currently checked
-  // out.
+  // If drift is only reported and not corrected (drift mode "warn"), keep the commit that is currently checked out,
+  // unless `url` or `ref` has changed.
   const target =
     staysOnTarget && desired.modified === null
       ? { ...desired, commit: checkout!.commit, branch: checkout!.branch }

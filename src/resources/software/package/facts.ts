@@ -35,7 +35,7 @@ import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends InstalledPackageSnapshot {
   readonly manager: PackageManager;
-  /** The simulated side effects of the pending change. It is unset if no simulation was run. */
+  /** The result of a dry run of the pending installation or removal. It is unset if there was no dry run. */
   readonly simulation?: TransactionSimulation;
 }
 
@@ -101,8 +101,8 @@ function unknownManager(word: string): ReadResult<PackageFacts> {
 const simulationPattern = /^simulation\n[\s\S]*?^simulated\n/m;
 
 /**
- * Returns the details query, which runs after the simulation. It skips the available versions if a successful
- * simulation has already proved that the packages exist.
+ * Returns a script that looks up the providers and available versions of packages. It skips the version lookup if the
+ * preceding dry run has already proved that the packages exist.
  */
 function buildDetailsQuery(
   manager: PackageManager,

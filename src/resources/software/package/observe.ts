@@ -1,4 +1,4 @@
-/** @module Converts the state of packages on the host into values of the step's settings. */
+/** @module Converts the package status found on the host into the resource's attribute values. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import type { InstalledPackageSnapshot, PackageState } from "./package-manager.ts";

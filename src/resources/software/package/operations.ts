@@ -27,8 +27,8 @@ import { buildTransactionScript, withPackageManager } from "./transaction.ts";
 const defaults = { age: 3600, lockTimeout: 300 };
 
 /**
- * The timeout of one operation, in seconds. It prevents a maintainer script that waits for input from blocking a run
- * indefinitely.
+ * The timeout for one package operation, in seconds. It keeps a run from hanging if a package's install script waits
+ * for input.
  */
 const operationTimeout = 3600;
 
@@ -115,8 +115,9 @@ function runTransaction(
 }
 
 /**
- * Determines which holds to release before a package change and which to set afterwards. Holds are set again because an
- * installation may clear them. Before a removal, the holds that this step manages are released.
+ * Determines which package holds (as in `apt-mark hold`) to release before an installation or removal, and which to set
+ * afterwards. Existing holds are set again because an installation may clear them. A removal only releases holds that
+ * this step manages.
  */
 function planHolds(
   desired: Desired<PackageSettings>,
@@ -147,7 +148,7 @@ const operation = (purpose: string, script: Script) => ({
   work: "packages",
 });
 
-/** The setting values that are applied to uninstall a step's packages when the step is deleted. */
+/** The settings to apply when a step is destroyed and its packages must be uninstalled. */
 export const deletedSettings = { state: "absent", version: null, hold: null, automatic: null } as const;
 
 export const deletePackages = ({

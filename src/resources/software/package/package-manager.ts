@@ -16,7 +16,7 @@ export interface PackageState {
   readonly held: boolean;
   /**
    * Whether the package is marked as automatically installed, so that it can be removed once no other package depends
-   * on it. It is unset if the mark was not queried.
+   * on it. It is unset if this information was not queried.
    */
   readonly automatic?: boolean;
   /**
@@ -67,14 +67,14 @@ export interface LockWaitOptions {
 }
 
 /**
- * The scripts that simulate and perform one package change. Each script is the body of a shell function, and can call
- * `c3x_try COMMAND…` (see `with-lock.ts`) and {@link PackageManager.functions}. `$c3x_plans` is non-empty during a
- * plan.
+ * The scripts that simulate and perform one installation or removal. Each script is the body of a shell function. It
+ * can call `c3x_try COMMAND…` (see `retry-while-locked.ts`) and the helpers in {@link PackageManager.functions}.
+ * `$c3x_plans` is non-empty during a plan.
  */
 export interface PackageTransactionScripts {
   /**
-   * Succeeds if all packages exist, and otherwise prints the first unknown name to stderr. If this is unset, the other
-   * scripts report unknown names.
+   * A script that fails if a package does not exist, and prints the first unknown name to stderr. If it is omitted,
+   * unknown names are reported by the dry run or the installation itself.
    */
   readonly checkNames?: Script;
   /**
@@ -86,7 +86,10 @@ export interface PackageTransactionScripts {
    * - `held NAME` for a held package that would have to change.
    */
   readonly simulate: Script;
-  /** Performs the change. `$c3x_removes` is non-empty if the change also removes other packages as a side effect. */
+  /**
+   * The script that installs or removes the packages. Conn3x sets `$c3x_removes` beforehand if the dry run showed that
+   * other packages will be removed too.
+   */
   readonly apply: Script;
   /**
    * A fast path that skips the separate dry run. It is set if the package manager can refuse unsafe changes by itself,
@@ -96,15 +99,18 @@ export interface PackageTransactionScripts {
 }
 
 /**
- * A command that relies on the package manager's own safety checks. It avoids running `checkNames` and `simulate`, each
- * of which reads all package lists.
+ * An install command that relies on the package manager's own safety checks, such as `apt-get --no-remove`. It saves a
+ * separate name check and dry run, each of which would load all package lists.
  */
 export interface SelfCheckingPackageCommand {
-  /** Performs the change only if all packages exist, no package is removed, and no held package changes. */
+  /**
+   * A script that installs the packages. It fails without making changes if a package does not exist, or if it would
+   * have to remove a package or change a held one.
+   */
   readonly apply: Script;
   /**
-   * A shell `case` pattern that matches the output if the package manager made no change because of an unknown name or
-   * a required removal.
+   * A shell `case` pattern that matches the package manager's output when it aborts because a package is unknown or
+   * another package would have to be removed.
    */
   readonly refused: Script;
 }
@@ -116,7 +122,8 @@ export interface PackageManager {
   /** Returns a script that prints the installation state of the packages. */
   readonly queryInstalled: (names: readonly string[]) => Script;
   /**
-   * True if the "automatically installed" marks come from the slower `queryDetails` script instead of `queryInstalled`.
+   * Set if this package manager needs the slower `queryDetails` script to find out which packages were installed
+   * automatically as dependencies.
    */
   readonly needsDetailsForAutomatic?: true;
   /**
@@ -126,28 +133,30 @@ export interface PackageManager {
    */
   readonly parse: (output: string, names: readonly string[]) => InstalledPackageSnapshot;
   /**
-   * Returns a script that lists the providers of packages that are not installed. If `available` is true, it also lists
-   * the versions that can be installed.
+   * Returns a script that lists the installed packages that provide the given virtual packages. If `available` is true,
+   * it also lists the versions that can be installed.
    */
   readonly queryDetails: (names: readonly string[], available: boolean) => Script;
   /**
-   * Adds the output of `queryDetails` to the inventory.
+   * Parses the output of `queryDetails`, and adds the providers and available versions to each package's state.
    *
    * @throws ResponseError if the output is incomplete or malformed
    */
   readonly parseDetails: (output: string, inventory: InstalledPackageSnapshot) => InstalledPackageSnapshot;
   /**
-   * Prints the name of every package in the host's package lists, one per line. It requires {@link functions}, and is
-   * unset if the package manager has no such command.
+   * A script that prints the name of every available package, one per line, for "did you mean" suggestions. It is unset
+   * if the package manager cannot list them. Load {@link functions} before running it.
    */
   readonly allNames?: Script;
-  /** The patterns that classify the result of a package manager command. */
+  /**
+   * The output patterns that show whether a package manager command succeeded or was blocked by another process's lock.
+   */
   readonly lock: CommandResultPatterns;
   /** The shell functions that the other scripts of this package manager call. */
   readonly functions: Script;
   /**
-   * Completes an interrupted installation. It is unset if the package database never contains partly installed
-   * packages.
+   * A script that completes an interrupted installation. It is unset for package managers that never leave packages
+   * partly installed.
    */
   readonly repair?: Script;
   readonly lists: PackageListUpdater;
@@ -161,7 +170,10 @@ export interface PackageManager {
   readonly markManual: (names: readonly string[]) => Script;
 }
 
-/** Shell `case` patterns that classify the result of a command. They are matched against the string `STATUS OUTPUT`. */
+/**
+ * Shell `case` patterns that show whether a command succeeded or was blocked by a lock. They are matched against the
+ * exit status, followed by a space and the command's output.
+ */
 export interface CommandResultPatterns {
   /** Matches a command that failed because another process holds the lock. */
   readonly locked: Script;
@@ -175,10 +187,11 @@ export interface CommandResultPatterns {
 
 /** Describes how to update a package manager's package lists and how to check their age. */
 export interface PackageListUpdater {
-  /** The path of a file whose modification time is the time of the last complete update. */
+  /** The path of a stamp file whose modification time shows when the package lists were last updated successfully. */
   readonly stamp: string;
   /**
-   * Glob patterns for the files that define the package sources. The lists are outdated if one of these files is newer.
+   * Glob patterns for the repository configuration files, such as `/etc/apt/sources.list`. The package lists are
+   * outdated if any of these files has changed since the last update.
    */
   readonly sources: Script;
   /**

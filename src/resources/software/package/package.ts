@@ -110,7 +110,10 @@ export const packageKind = defineStep({
   execution: { batch: packageBatch },
 });
 
-/** Plans `automatic`, and marks an unset `version` or `hold` as unknown if packages will be installed or removed. */
+/**
+ * Sets the planned value of the `automatic` attribute. If packages will be installed or removed, it also marks
+ * `version` and `hold` as "known after apply", unless they are configured.
+ */
 function planComputedValues({ diff }: ModifyRequest<PackageSettings>): void {
   if (!diff.isIgnored("state")) {
     const state = diff.get("state");
@@ -135,7 +138,7 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
       ),
     ];
   }
-  // Count only a known version, because a value that is unknown until apply may turn out to be null.
+  // Ignore a `version` that is unknown until apply, because it may turn out to be null.
   const hasVersion = typeof version === "string";
   if (hasVersion && Array.isArray(names)) {
     return [
@@ -206,7 +209,7 @@ function checkChange({
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,
-    // Skip the side-effect check if a package does not exist, because the dry run cannot succeed.
+    // If a package does not exist, the dry run cannot succeed, so skip checking its effects on other packages.
     ...(unknown.length > 0
       ? []
       : checkSideEffects(

@@ -1,4 +1,7 @@
-/** @module Determines the package change that a host needs, and the holds that block it. */
+/**
+ * @module Determines which packages must be installed or removed, and whether any of them are on hold
+ * (`apt-mark hold`).
+ */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
@@ -71,7 +74,10 @@ export const describeExternalHolds = (
     : `On the host, ${problem}. Set hold = true to change the version and keep the hold, or hold = false to release the hold.`;
 };
 
-/** Returns the packages to mark as manually installed. For a virtual package, these are its providers. */
+/**
+ * Returns the packages to mark as manually installed, so that an autoremove keeps them. A virtual package is replaced
+ * by the packages that provide it.
+ */
 export function listPackagesToMarkManual(
   planned: Planned<PackageSettings>,
   facts: InstalledPackageSnapshot,

@@ -61,8 +61,8 @@ export function parseRpm(
 }
 
 /**
- * Returns a script that finds the installed providers of the names. It prints `PACKAGE<tab>CAPABILITY` for every
- * capability of each provider.
+ * Returns a script that finds the installed packages that provide the given virtual packages. It prints a
+ * `PACKAGE<tab>CAPABILITY` line for each RPM capability of those packages.
  */
 export const queryProviders = (names: readonly string[]): Script => script`echo providers
 rpm -q --whatprovides --qf '[%{=NAME}\t%{PROVIDENAME}\n]' -- ${names} 2>/dev/null`;
@@ -75,11 +75,11 @@ export interface AvailablePackage {
 }
 
 /**
- * Adds the providers and the available versions to the inventory.
+ * Adds the providers and available versions to each package's state.
  *
- * @param output the output of {@link queryProviders}, followed by the line `available`, the package manager's listing
+ * @param output the output of {@link queryProviders}, followed by the line `available`, the list of available packages
  *   if it was requested, and the line `end`
- * @param parseListing parses the package manager's listing
+ * @param parseListing parses the list of available packages
  * @throws ResponseError if the output is incomplete
  */
 export function parseRpmDetails(

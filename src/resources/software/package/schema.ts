@@ -21,7 +21,7 @@ function checkPackageName(name: string, show: Show): string | undefined {
     return `must be a package name without a version${show(`, not "${name}"`)}. Use the version setting instead`;
   if (name.endsWith("-"))
     return `must not end with "-", which apt treats as a request to remove the package${show(`: "${name}"`)}`;
-  // dnf, yum, zypper and apk would install a file of that name from the working directory.
+  // Reject names that end in .rpm or .apk, because the package manager would treat them as local files to install.
   if (/\.(rpm|apk)$/.test(name))
     return `must be a package name rather than a file name${show(`: "${name}"`)}`;
   return /^[A-Za-z0-9][A-Za-z0-9+._-]*(:[a-z0-9-]+)?$/.test(name)

@@ -22,7 +22,8 @@ const getEffects = (simulation: TransactionSimulation | undefined): readonly Pac
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
 
 /**
- * Returns the side effects of a simulated change with removals first, or undefined if they are not known.
+ * Describes how an installation or removal would affect other packages, listing removals first. Returns undefined if
+ * the dry run failed or was skipped.
  *
  * @param allowed names and patterns of the packages that may be removed
  */

@@ -19,8 +19,8 @@ export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
     const all = steps.flatMap(({ found }) => (found.state === "present" ? [found.facts] : []));
     const packages = new Map(all.flatMap((facts) => [...facts.packages]));
     const merged = { ...steps[0]!.desired, name: null, names: [...packages.keys()] };
-    // The merged transaction must not remove any package, because the user only reviewed the removals of the individual
-    // steps.
+    // Do not let the combined installation remove any packages, because the plan only showed the removals for each step
+    // on its own.
     const removals = { named: new Set<string>(), shown: [] };
     return changePackages(merged, { ...all[0]!, packages }, undefined, removals);
   },
@@ -30,8 +30,8 @@ const onlyInstalls = (config: Config<PackageSettings>): boolean =>
   !isRemoval(config) && typeof config.version !== "string" && config.hold !== true && !config.allow_removal;
 
 /**
- * Guesses from the names whether a step installs a package that adds a repository, such as `epel-release` or
- * `pgdg-redhat-repo`. Later steps may need that repository, so they cannot join the same transaction.
+ * Guesses from the package names whether a step adds a repository, as `epel-release` or `pgdg-redhat-repo` do. Later
+ * steps may need that repository, so their packages must be installed in a separate transaction.
  */
 const addsSources = (settings: Stored<PackageSettings>): boolean =>
   getPackageNames(settings).some((name) => /(^|-)(release|repos?|keyring|apt-config)\d*(-|$)/.test(name));

@@ -22,17 +22,22 @@ export type PackageSideEffect =
   | { readonly action: "change"; readonly name: string; readonly from: string; readonly to: string }
   | { readonly action: "held"; readonly name: string };
 
-/** The result of simulating a change: either its side effects, or the package manager's reason why it is impossible. */
+/**
+ * The result of a package manager dry run: either the effects on other packages, or the error message if the dry run
+ * failed.
+ */
 export type TransactionSimulation = {
   /** The names of the packages in the simulated change. */
   readonly of: readonly string[];
-  /** Available packages with similar names. They are listed only if the change is impossible. */
+  /**
+   * Available packages with similar names, for "did you mean" suggestions. They are only listed if the dry run failed.
+   */
   readonly similar?: readonly string[];
 } & ({ readonly effects: readonly PackageSideEffect[] } | { readonly impossible: string });
 
 /**
- * The exit status of `side-effects.sh` if a change has side effects that are not allowed. This failure is not retried
- * with updated package lists.
+ * The exit status of `side-effects.sh` if an installation or removal would affect other packages without permission.
+ * Updating the package lists would not help, so this failure is not retried.
  */
 const refusalStatus = 86;
 
@@ -45,7 +50,8 @@ const toCasePattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-
  */
 function simulationFunctions(manager: PackageManager, change: PackageChange): Script {
   const names = change.packages.map(({ name }) => name);
-  // An installation can remove one of the requested packages. That counts as a side effect too.
+  // An installation can remove one of the requested packages, for example to resolve a conflict. Report that as a side
+  // effect too.
   const own = change.verb === "install" ? raw("install | change | held") : raw("*");
   return script`${manager.functions}
 c3x_simulate() {
@@ -140,13 +146,13 @@ function parseEffect([
   }
 }
 
-/** The options that control side effects and list updates during a package change. */
+/** Options that control which other packages may be removed, and when the package lists are updated. */
 export interface TransactionOptions {
   /** The names and patterns of the packages that may be removed as a side effect. */
   readonly removable: readonly string[];
   /**
-   * The number of seconds for which the package lists count as current. If this is undefined, the lists are never
-   * updated.
+   * The maximum age of the package lists in seconds, like Ansible's `cache_valid_time`. If this is undefined, the lists
+   * are never updated.
    */
   readonly listsAge: number | undefined;
 }
@@ -184,8 +190,8 @@ c3x_attempt() {
 }
 
 /**
- * Returns the fast path of a package change, which relies on the package manager's own safety checks. If the package
- * manager refuses the change, the script falls through to a dry run that determines the cause and whether the change is
+ * Returns a script that first tries the installation without a dry run, relying on the package manager's own safety
+ * checks. If the package manager aborts, execution continues with a dry run to find out why and whether the change is
  * allowed.
  */
 const tryGuarded = ({

@@ -24,15 +24,18 @@ import { type EnvironmentSettings, environmentSettings, parseProjectName } from 
 
 export interface VirtualenvFacts extends ResolvedDirectory {
   /**
-   * The state of the environment. `broken` means that its interpreter is missing or now has a different version.
-   * `occupied` means that the path contains other files.
+   * The state of the virtual environment. `broken` means that its interpreter is missing or now has a different
+   * version. `occupied` means that the path holds something other than a virtual environment.
    */
   readonly condition: "absent" | "occupied" | "broken" | "working";
   readonly versions: ReadonlyMap<string, string>;
   readonly hasNewerRequirements: boolean;
-  /** The owner of the directory. It is read only if the step sets `owner`. */
+  /** The owner of the environment's directory. It is undefined unless the step sets `owner`. */
   readonly owner: string | undefined;
-  /** The Python interpreters on the host. It is undefined if the configured interpreter is installed. */
+  /**
+   * The Python interpreters that were found on the host, to suggest if the configured one is missing. Otherwise it is
+   * undefined.
+   */
   readonly otherInterpreters: readonly string[] | undefined;
 }
 

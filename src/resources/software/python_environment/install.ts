@@ -19,11 +19,11 @@ export interface VirtualenvChange {
    * handles a new interpreter setting: it rebuilds the environment, unless the setting resolves to the same binary.
    */
   readonly venv: "create" | "rebuild" | "switch" | "configure" | "keep";
-  /** The projects that were removed from `packages`. */
+  /** The Python packages to uninstall, because they were removed from the `packages` setting. */
   readonly uninstall: readonly string[];
   /**
-   * The versions to restore, as `NAME==VERSION`. They are passed to pip as constraints, so that a private project is
-   * never looked up in an index.
+   * The package versions to restore after drift, as `NAME==VERSION`. They are passed to pip as constraints rather than
+   * requirements, so that pip does not search a public index for a private package.
    */
   readonly constraints: readonly string[];
 }
@@ -42,9 +42,9 @@ class Builder(venv.EnvBuilder):
 Builder(symlinks=True).create(sys.argv[1])`;
 
 /**
- * Returns a script that creates, rebuilds or reconfigures the environment. pip is installed separately, because `venv`
- * would run `python -m ensurepip` inside the environment (CPython gh-98251). That command imports from the working
- * directory, so another user's data directory named `html` would shadow the standard module.
+ * Returns a script that creates, rebuilds or reconfigures the virtual environment. pip is installed separately, because
+ * `venv` would run `python -m ensurepip` in the environment's directory and import modules from there (CPython
+ * gh-98251). Another user could exploit that by shadowing a standard module such as `html`.
  */
 function buildVenvScript(desired: Desired<EnvironmentSettings>, action: VirtualenvChange["venv"]): Script {
   const options = desired.system_site_packages ? ["--system-site-packages"] : [];

@@ -1,6 +1,6 @@
 /**
- * @module Checks that no other user controls the code that Python and pip load or install. The scripts run inside the environment, as
- * its owner.
+ * @module Checks that other users cannot modify the code that Python and pip load or install. The checks run in the
+ * virtual environment's directory, as its owner.
  */
 
 import { type Desired, type Script, script, trustChecks } from "../../framework/index.ts";
@@ -15,8 +15,9 @@ import type { EnvironmentSettings } from "./schema.ts";
 const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
 
 /**
- * A script that defines {@link trustChecks} and exits with an error if another user can modify the files of the
- * environment. Other entries in the directory, such as an application's data, may belong to other users.
+ * A script that fails if another user can modify the virtual environment's files. Unrelated files in the same
+ * directory, such as application data, may belong to other users. It also defines the shell helpers in
+ * {@link trustChecks}.
  */
 export const requireTrustedEnvironment: Script = script`${trustChecks}
 c3x_require_trusted . && c3x_require_trusted_tree pyvenv.cfg pip.conf bin lib lib64 include || exit

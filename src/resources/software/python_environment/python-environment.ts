@@ -103,7 +103,7 @@ const listDrift = (
 
 const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
 
-/** Plans `versions` as unknown if the apply has to run pip. */
+/** Marks `versions` as "known after apply" if the apply has to run pip. */
 function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
   const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isIgnored("path");
   if (!hasDrifted && !hasAnyChange(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))

@@ -21,8 +21,8 @@ const syntax = new RegExp(
 const parse = (requirement: string) => syntax.exec(requirement.replace(new RegExp(hashes), ""));
 
 /**
- * Matches options, variables, escapes and `..` path segments. pip resolves even `name @ https://…/../..` as a local
- * path.
+ * Matches syntax that is not allowed in a requirement: pip options, `${VARIABLES}`, backslashes and `..` path segments.
+ * `..` is rejected because pip treats even `name @ https://…/../..` as a local path.
  */
 const pipSyntaxPattern = / -|\$\{|\\|[/=](?:\.|%2e){2}(?:[/#&@ ;[]|%2f|$)/i;
 

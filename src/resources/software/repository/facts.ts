@@ -24,8 +24,8 @@ export interface RepositoryFacts {
 export type RepositoryQueryKey = { readonly name: string; readonly key_name: string | null };
 
 /**
- * Returns the repository's file paths for every package manager. All of them are read, because the host's package
- * manager is detected in the same query.
+ * Returns the paths that the repository's files would have under each supported package manager. The query reads all of
+ * them, because it does not yet know which package manager the host uses.
  */
 const listCandidatePaths = (subject: RepositoryQueryKey): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);

@@ -20,7 +20,7 @@ type Repository = Settings<RepositorySettings>;
 /** The settings that determine the paths of a repository's files. */
 type RepositoryFileNameSettings = Pick<Repository, "name" | "key_name">;
 
-/** The settings that determine the text of a repository's definition. */
+/** The settings that determine the content of a repository's `.sources`, `.repo` or `.list` file. */
 export type RepositoryDefinition = Pick<
   Repository,
   "name" | (typeof definitionSettings | typeof keySettings)[number]
@@ -31,21 +31,24 @@ export interface RepositoryFormat {
   readonly path: (settings: RepositoryFileNameSettings) => string;
   readonly keyPath: (settings: RepositoryFileNameSettings) => string;
   /**
-   * Renders the repository file without its `enabled` field. That field is added separately, because its drift may be
-   * ignored.
+   * Renders the repository file without its `enabled` field. That field is added separately, so that drift in `enabled`
+   * can be ignored independently of the rest of the file.
    */
   readonly render: (settings: RepositoryDefinition) => string;
   readonly addEnabledFlag: (definition: string, enabled: boolean) => string;
   readonly removeEnabledFlag: (text: string) => string;
-  /** Matches the definition of a disabled repository. */
+  /** Matches the content of a repository file if the repository is disabled. */
   readonly disabled: RegExp;
-  /** Reports settings that this package manager requires or does not support. Some planned values may be unknown. */
+  /**
+   * Returns errors for settings that this package manager does not support, and for required settings that are missing.
+   * It runs at plan time, so some values may be unknown.
+   */
   readonly check?: (
     planned: Pick<Planned<RepositorySettings>, keyof RepositoryDefinition>,
   ) => readonly Diagnostic[];
   /**
-   * Returns a script that makes the package manager load the new files. This script and `refresh` can call the package
-   * manager's `functions`.
+   * Returns a script that makes the package manager load the new repository file and key. Like `refresh`, it can call
+   * the shell helpers in `PackageManager.functions`.
    */
   readonly activate?: (settings: RepositoryDefinition) => Script;
   /** Returns a script that fetches only this repository's index, and fails if the index is unusable. */
@@ -153,7 +156,7 @@ const dnf: RepositoryFormat = {
 };
 
 const zypper: RepositoryFormat = {
-  // Without a type, zypper probes for one and rewrites the file.
+  // Set `type` explicitly. Otherwise zypper detects the repository type and rewrites the file.
   ...rpmFormat("/etc/zypp/repos.d", { type: "rpm-md", autorefresh: "1" }),
   // Import the configured key explicitly, because --gpg-auto-import-keys would trust any key that the server offers.
   activate: (settings) =>

@@ -55,7 +55,8 @@ export const repositoryKind = defineStep({
   validate: validateRepository,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    // List the paths for all package managers, because the host's package manager is not known yet.
+    // Reserve the repository's file paths for every package manager, because the host's package manager is not known
+    // yet.
     paths: [...pathPatterns].map((pattern) => ({
       pattern,
       occupies: () => ({ fileType: "nothing", followsLinks: true }),
@@ -139,8 +140,9 @@ function readValues(
 }
 
 /**
- * Plans `rendered` and `key_sha256`. `rendered` is unknown until the host's package manager has been detected. An
- * unknown `key_sha256` makes the apply download the key.
+ * Computes the planned content of the repository file (`rendered`) and the key's checksum (`key_sha256`). The content
+ * is unknown until the host's package manager has been detected. If the checksum is unknown, the apply downloads the
+ * key.
  */
 function planFiles({ diff }: ModifyRequest<RepositorySettings>): void {
   const format = formats.get(definiteValue(diff.get("manager")) ?? "");

@@ -15,7 +15,7 @@ import {
 } from "../../framework/index.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
 
-/** The settings that the definition is rendered from, in addition to the name. */
+/** The settings, other than `name`, that the repository file is rendered from. */
 export const definitionSettings = [
   "url",
   "suites",

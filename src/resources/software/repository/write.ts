@@ -1,6 +1,6 @@
 /**
- * @module Builds the scripts that write and remove a repository. Both delete the stamp file of the package lists, so
- * that the next `package` step updates the lists.
+ * @module Builds the scripts that add and remove a package repository. Both mark the cached package lists as outdated,
+ * so that the next `package` step updates them.
  */
 
 import { posix } from "node:path";
@@ -29,7 +29,7 @@ import type { RepositorySettings } from "./schema.ts";
 export interface RepositoryChange {
   readonly definition: string;
   readonly writesKey: boolean;
-  /** The file of a key that is no longer configured. */
+  /** The path of a signing key to delete, because the step no longer uses it. */
   readonly obsoleteKey: string | undefined;
 }
 
@@ -73,8 +73,8 @@ function produceKey({
 }
 
 /**
- * Returns a script that writes the key and the definition, and then tests them by fetching the index. It restores both
- * files on failure.
+ * Returns a script that writes the signing key and the repository file, and then tests them by fetching the
+ * repository's index. On failure, it restores the previous files.
  */
 export function writeRepository(
   desired: Desired<RepositorySettings>,

@@ -99,9 +99,9 @@ c3x_as_user() {
 c3x_limit=`;
 
 /**
- * Returns a complete script that enters the directory, creates it if necessary, and runs `body` there as its owner. On
- * failure, it removes the directories that it created if they are still empty. `body` must check the files that it
- * executes (see `paths/trusted-tree.ts`).
+ * Returns a script that creates the directory if necessary, and runs `body` in it as the directory's owner. On failure,
+ * newly created directories are removed again if they are empty. `body` must verify that other users cannot modify the
+ * files that it executes (see `paths/trusted-tree.ts`).
  */
 export function runAsOwner(
   { path, owner }: { readonly path: string; readonly owner: string | null },
@@ -148,12 +148,12 @@ if [ "$uid" != "$c3x_owner" ]; then
 fi`;
 
 /**
- * Defines the shell function `c3x_report_location DIR`, which reports whether the path to DIR is unsafe.
- * {@link parseUnsafeLocation} parses its output.
+ * Defines the shell function `c3x_report_location DIR`, which reports whether another user could tamper with the path
+ * to DIR. {@link parseUnsafeLocation} parses its output.
  */
 export const reportLocation: Script = lines([walkFunctions, raw(reportLocationLibrary)]);
 
-/** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
+/** Returns a read error if the host reported that another user could tamper with the path, and undefined otherwise. */
 export function parseUnsafeLocation(record: Sections): ReadResult<never> | undefined {
   const why = record.get("refused");
   return why !== undefined && record.get("cause") === "unsafe-path"

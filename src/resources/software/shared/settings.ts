@@ -13,7 +13,7 @@ export const timeout = number({
   check: wholeNumber(1),
 });
 
-/** Returns the time limit of a step's work on the host, in seconds. */
+/** Returns the step's `timeout` in seconds, or the default of one hour. */
 export const getTimeout = (settings: { readonly timeout: number | null }): number =>
   settings.timeout ?? defaultTimeout;
 
@@ -31,8 +31,8 @@ export const isEdited = <S>(
   );
 
 /**
- * Returns the host path of an absolute path or a `file:` URL (RFC 8089), or undefined for any other location. For pip's
- * `git+file:` and similar URLs, the revision after the last `@` is removed.
+ * Converts an absolute path or a `file:` URL (RFC 8089) to a path on the host. Returns undefined for remote URLs and
+ * relative paths. For pip URLs such as `git+file:`, the trailing `@REVISION` is removed.
  */
 export function toLocalPath(location: string): string | undefined {
   if (location.startsWith("/")) return location;

@@ -30,8 +30,8 @@ export interface SnapFacts {
 export type SnapQueryKey = readonly [name: string, withOptions: boolean];
 
 /**
- * A script that lists the installed snaps. It checks for the snapd socket first, because `snap` would wait for it for
- * two minutes.
+ * A script that lists the installed snaps. It fails early if the snapd socket is missing, because `snap list` would
+ * otherwise hang for two minutes.
  */
 const listSnaps = script`list=
 if c3x_has snap; then

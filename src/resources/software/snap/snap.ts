@@ -96,7 +96,7 @@ function readValues({
   };
 }
 
-/** Returns the arguments of each snap(8) command that has to run. */
+/** Returns the snap(8) commands that bring the snap into the desired state, as one argument list per command. */
 function listCommands(
   desired: Desired<SnapSettings>,
   installed: InstalledSnap | undefined,
@@ -114,7 +114,8 @@ function listCommands(
   );
   const unset = knownEntries(prior?.options).flatMap(([key]) => (options.has(key) ? [] : [key]));
   const changesHold = desired.hold !== null && desired.hold !== (installed?.isHeld ?? false);
-  // `snap list` does not show which branch is tracked, so the channel is compared with its prior value.
+  // `snap list` hides the branch part of a channel (`latest/stable/…`), so compare the channel with the prior state
+  // instead.
   const isOtherBranch = installed?.tracking.endsWith("…") && channel !== prior?.channel;
   return [
     ...(installed

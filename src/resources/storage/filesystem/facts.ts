@@ -1,4 +1,4 @@
-/** @module Reads the contents of devices, and whether their file systems use the full device size. */
+/** @module Detects which file system each device contains, and whether the file system fills the device. */
 
 import {
   buildSectionsScript,
@@ -40,8 +40,8 @@ export interface FilesystemFacts extends DeviceFacts {
 export type FilesystemQueryKey = readonly [device: string, measured: string];
 
 /**
- * The number of unused bytes above which a file system is grown. File systems cannot use a remainder that is too small
- * for a block group.
+ * A file system is only grown if its device has more than this many unused bytes. A small remainder may be unusable,
+ * because it cannot hold a whole block group.
  */
 const growthThreshold = 64 * mebibyte;
 

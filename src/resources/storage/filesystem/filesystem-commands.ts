@@ -8,7 +8,7 @@ import { type Script, script } from "../../framework/index.ts";
 export interface FilesystemTypeCommands {
   /** The name of the package that provides the file system's tools. */
   readonly package: string;
-  /** The option of mkfs that sets the label. */
+  /** The mkfs option that sets the label, such as `-L`. */
   readonly labelOption: string;
   /** The maximum length of a label in bytes. */
   readonly maxLabelLength: number;
@@ -16,8 +16,8 @@ export interface FilesystemTypeCommands {
   /** The commands that measure and grow the file system, or undefined if it cannot be grown. */
   readonly growth?: {
     /**
-     * A script that prints the size information. Each pattern in `factors` extracts a number from it, and their product
-     * is the size in bytes.
+     * A script that prints details about the file system. The regular expressions in `factors` extract numbers such as
+     * the block count and block size from its output. Multiplying them gives the size in bytes.
      */
     readonly measure: Script;
     readonly factors: readonly RegExp[];

@@ -90,7 +90,8 @@ export const filesystemKind = defineStorageStep(
       keepsByDefault: true,
       dataLoss: {
         location: "the file system",
-        // An earlier step may attach a missing device.
+        // Decide whether the apply may destroy data. If the device is missing at plan time, an earlier step may still
+        // attach it, so assume data loss whenever `overwrite` is set.
         onApply: ({ config: { type, overwrite }, facts }) =>
           facts === undefined || facts.device.state === "missing"
             ? overwrite !== null
@@ -152,7 +153,8 @@ function findPreconditionError({
     const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
     return errorAt("device", "device-in-use", "Device is not blank", detail);
   }
-  // Check `overwrite_target` only on creation. After that, the UUID in the state identifies the device.
+  // On creation, verify that the device still holds the data that the plan said would be overwritten. Later applies
+  // compare the UUID in the state instead.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;

@@ -28,7 +28,10 @@ const describeTarget = (
 ): string =>
   device.state === "used" && device.type === overwrite && overwrite !== type ? `UUID=${device.uuid}` : none;
 
-/** Returns the planned `overwrite_target`. It stays unknown for a missing device, which an earlier step may attach. */
+/**
+ * Computes the planned `overwrite_target`, which identifies the existing data that formatting will destroy. The value
+ * stays unknown if the device is missing, because an earlier step may attach it.
+ */
 export function predictOverwriteTarget({
   planned,
   facts,
@@ -42,7 +45,7 @@ export function predictOverwriteTarget({
   return { overwrite_target: describeTarget(planned, facts.device) };
 }
 
-/** Returns an error if the device now contains different data than the plan showed would be overwritten. */
+/** Returns an error if the apply is about to overwrite a different file system than the one shown in the plan. */
 export function findOverwriteMismatch(
   desired: Desired<FilesystemSettings>,
   device: BlockDeviceProbeResult,

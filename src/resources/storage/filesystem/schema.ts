@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_filesystem`.
- */
+/** @module Declares the settings of `conn3x_filesystem`. */
 
 import {
   absolutePath,

@@ -46,7 +46,8 @@ export interface LvmFacts {
 const reportOptions = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
 /**
- * The query for LVM facts. Its only input is the list of devices to probe, because it always reads all volume groups.
+ * Reads the host's LVM configuration. A step only specifies which devices to probe, because the query always reads all
+ * volume groups.
  */
 export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
   subject: ({ devices }) => knownStrings(devices),

@@ -86,8 +86,8 @@ export const lvmKind = defineStorageStep(
 );
 
 /**
- * Returns whether a missing volume group may be on detached disks. It counts as deleted only if all its configured
- * devices are present and unused.
+ * Returns whether the volume group may be missing only because its disks are detached. A missing group is considered
+ * deleted only if all of its configured devices are present and unused.
  */
 function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): boolean {
   const paths = knownStrings(devices);

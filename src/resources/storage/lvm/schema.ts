@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_lvm`.
- */
+/** @module Declares the settings of `conn3x_lvm`. */
 
 import {
   each,

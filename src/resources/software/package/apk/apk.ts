@@ -18,8 +18,8 @@ import apkLibrary from "./apk.sh";
 export const apk: PackageManager = {
   name: "apk",
   /**
-   * Prints each package's name, version, provided names and failure flags, followed by the explicitly installed
-   * packages in `world`.
+   * Prints the name, version, provided names and error flags of each installed package. It then prints
+   * `/etc/apk/world`, which lists the explicitly installed packages.
    */
   queryInstalled: () => script`for f in /lib/apk/db/installed /usr/lib/apk/db/installed; do
   if [ -r "$f" ]; then echo installed; grep -E '^([PVpf]:|$)' "$f"; break; fi
@@ -37,8 +37,8 @@ echo end`,
   lists: {
     stamp: "/var/cache/apk/.conn3x-refreshed",
     sources: raw("/etc/apk/repositories /etc/apk/repositories.d /etc/apk/repositories.d/*"),
-    // apk only warns about an index that it cannot fetch, and counts it in the summary: `2 unavailable, 0 stale; 5000
-    // distinct packages available`.
+    // `apk update` can succeed even if it fails to fetch an index, so also check its summary line, such as `2
+    // unavailable, 0 stale; 5000 distinct packages available`.
     refresh: script`c3x_apk update || return
 case "$c3x_out" in
   *ERROR:* | *[1-9]' unavailable'* | *[1-9]' stale'* | *'errors;'*) c3x_print_output "$c3x_out"; return 1 ;;
@@ -56,7 +56,7 @@ esac`,
   c3x_apk add "$p=\${v#"$p"-}" || exit
 done`,
   unhold: (names) => script`c3x_apk add ${names}`,
-  // Adding a package to `world` marks it as manually installed.
+  // `apk add` records the package in `/etc/apk/world`, which marks it as manually installed.
   markManual: (names) => script`c3x_apk add ${names}`,
 };
 
@@ -153,7 +153,7 @@ function getPackageState(
 }
 
 /**
- * Checks whether `world` lists the package. An entry may have a version constraint or a repository tag after the name.
+ * Checks whether `/etc/apk/world` lists the package, ignoring any version constraint or repository tag after the name.
  */
 const isInWorld = (name: string, world: readonly string[]): boolean =>
   world.some((entry) => entry.replace(/[=<>~@].*/, "") === name);

@@ -27,7 +27,7 @@ const lock: CommandResultPatterns = {
   locked: raw(
     "*'Could not get lock'* | *'Unable to lock'* | *'Unable to acquire'* | *'locked by another process'*",
   ),
-  // The filter keeps errors, warnings, lines indented by one space, and the providers of a virtual package.
+  // Reduce apt's output to errors, warnings, their indented detail lines, and the providers of a virtual package.
   errorFilter: raw(
     "sed -nE '/ is a virtual package provided by:$/,/^You should/{p;d;}; /^(E|W|Err|dpkg):|^ [^ ]/p' | grep .",
   ),
@@ -66,8 +66,8 @@ function buildTransaction({ verb, packages, overridesHold }: PackageChange): Pac
           refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
-    // List the held packages only if `--allow-change-held-packages` is passed. Otherwise, apt itself refuses to change
-    // them.
+    // apt normally refuses to change held packages. `--allow-change-held-packages` disables that protection, so in that
+    // case list the held packages and let the dry run check them.
     simulate: script`c3x_holds=${overridesHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,

@@ -41,8 +41,8 @@ const queryAutomatic = (names: readonly string[] = []): Script =>
 const extendedStates = "/var/lib/apt/extended_states";
 
 /**
- * Parses the automatically installed packages as `NAME:ARCHITECTURE`. apt lists an `Architecture: all` package under
- * the native architecture.
+ * Parses the list of automatically installed packages into `NAME:ARCHITECTURE` strings. apt lists an
+ * `Architecture: all` package under the host's native architecture.
  */
 const parseAutomatic = (text: string): ReadonlySet<string> =>
   new Set(
@@ -110,9 +110,9 @@ function getPackageState(
 }
 
 /**
- * Returns a script that lists the installed packages that provide one of the names. If `available` is true, it also
- * lists the versions that apt can install. `grep` only reduces the size of the output, and the parser does the exact
- * matching.
+ * Returns a script that lists the installed packages that provide any of the given virtual packages. If `available` is
+ * true, it also lists the versions that apt can install. `grep` is only a rough filter to keep the output small, and
+ * exact matching happens in the parser.
  */
 export const queryDetails = (names: readonly string[], available: boolean): Script =>
   lines([
@@ -135,7 +135,7 @@ for f in /var/lib/apt/lists/*_Packages*; do
 done`;
 
 /**
- * Adds the providers and available versions from the output of {@link queryDetails} to the inventory.
+ * Parses the output of {@link queryDetails}, and adds the providers and available versions to each package's state.
  *
  * @throws ResponseError if the output is incomplete
  */
@@ -162,8 +162,8 @@ export function parseDetails(output: string, inventory: InstalledPackageSnapshot
 }
 
 /**
- * Returns the state fields for the providers of a virtual package. The package counts as automatically installed only
- * if all of its providers are.
+ * Returns the `providers` and `automatic` fields for a virtual package. It counts as automatically installed only if
+ * every package that provides it was installed automatically.
  */
 const describeProviders = (providers: readonly string[], automatic: ReadonlySet<string>) =>
   providers.length === 0
@@ -171,7 +171,7 @@ const describeProviders = (providers: readonly string[], automatic: ReadonlySet<
     : { providers, automatic: providers.every((name) => automatic.has(name)) };
 
 /**
- * Maps each provided name to its installed providers. The input has lines such as
+ * Maps each virtual package to the installed packages that provide it. The input has lines such as
  * `installed<tab>exim4-daemon-light<tab>default-mta, mail-transport-agent (= 4)`.
  */
 function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {

@@ -68,10 +68,11 @@ c3x_dnf versionlock ${verb} ${names.map(toRpmName)}`;
       ]),
     parseDetails: (output, inventory) =>
       applyInstallReasons(output, parseRpmDetails(output, inventory, parseListing)),
-    // Without `exit_on_lock`, the tool would wait for the lock indefinitely, and its message would never be shown.
+    // dnf and yum run with `exit_on_lock`, so that they fail with one of these messages instead of waiting indefinitely
+    // for the lock.
     lock: {
       locked: raw("'200 '* | *'exit_on_lock'* | *'holding the yum lock'* | *'.rpm.lock'*"),
-      // A simulation with `--assumeno` ends with one of these messages.
+      // A successful dry run with `--assumeno` exits with an error, so treat its "aborted" messages as success too.
       succeeded: raw("'0 '* | *'Operation aborted'* | *'Exiting on user command'*"),
     },
     functions: script`export LC_ALL=C
@@ -80,7 +81,7 @@ c3x_dnf() { c3x_try ${program} -y -q --setopt=exit_on_lock=1 "$@"; }
 c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 \${c3x_plans:+-C} "$@"; }
 ${raw(parseSimulationLibrary)}`,
     lists: {
-      // dnf tracks by itself which of its package lists are complete.
+      // Conn3x touches this file after each successful metadata refresh, and uses it to check the age of the cache.
       stamp: "/var/cache/dnf/.conn3x-refreshed",
       sources: raw("/etc/yum.repos.d /etc/yum.repos.d/*"),
       refresh: script`${program} -q -y --setopt=exit_on_lock=1 --setopt=skip_if_unavailable=0 clean expire-cache >/dev/null 2>&1
@@ -182,8 +183,8 @@ c3x_dnf "$@"${raw(holdOption)} install ${specs} && rpm -q -- ${specs.map(without
 }
 
 /**
- * Returns a script that fails if a package is neither installed nor available. It first queries all names with a single
- * command.
+ * Returns a script that fails if a package is neither installed nor available in a repository. For speed, it looks up
+ * all names with one command, and only checks them individually if they are not found.
  */
 const checkPackageNames = (tool: "dnf" | "yum", specs: readonly string[]): Script => script`set --
 for p in ${specs}; do rpm -q -- "$p" >/dev/null 2>&1 || set -- "$@" "$p"; done

@@ -24,7 +24,10 @@ pacman -Qdq | sed 's/^/automatic /'
 sed -n 's/^[[:blank:]]*IgnorePkg[[:blank:]]*=/ignored/p' /etc/pacman.conf 2>/dev/null
 echo end`,
   parse: parseInstalled,
-  /** Uses `pacman -T`, which prints the names that no installed package provides. */
+  /**
+   * Detects virtual packages with `pacman -T`, which prints only the names that are not provided by any installed
+   * package.
+   */
   queryDetails: (names, available) =>
     lines([
       script`echo missing`,
@@ -137,7 +140,7 @@ function parseDetails(output: string, inventory: InstalledPackageSnapshot): Inst
   const packages = [...inventory.packages].map(([name, state]): [string, PackageState] => {
     const isProvided = state.state === "absent" && !missing.has(name);
     const available = parts[2] === "" ? {} : { available: known.get(name) ?? [] };
-    // pacman does not report which package provides the name.
+    // pacman does not report which package provides a virtual package, so use a placeholder.
     return [name, { ...state, providers: isProvided ? ["another package"] : [], ...available }];
   });
   return { ...inventory, packages: new Map(packages) };

@@ -79,8 +79,9 @@ case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not re
 const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
 
 /**
- * Builds the scripts for a package change. A zypper lock blocks even an explicit request, so it is removed for the
- * duration of the change. `--force-resolution` is applied only if the simulation found removals that are allowed.
+ * Builds the scripts that install or remove packages. A package lock (`zypper addlock`) blocks even an explicit
+ * request, so it is lifted during the change. `--force-resolution` is only used if the dry run showed that other
+ * packages must be removed and the step allows it.
  */
 function buildTransaction({ verb, packages, overridesHold }: PackageChange): PackageTransactionScripts {
   const names = packages.map(({ name }) => stripArchitecture(name));
