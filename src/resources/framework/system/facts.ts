@@ -17,7 +17,7 @@ export interface SystemQuery<F, S extends Plain, O = unknown> {
    * {@link buildSectionsScript}.
    */
   readonly buildScript: (subjects: readonly S[]) => Script;
-  /** Whether the script cleans up after itself, as defined by {@link tidy}. Defaults to false. */
+  /** Whether the script can safely share a subshell with other scripts (see {@link tidy}). Defaults to false. */
   readonly isTidy?: true;
   /**
    * Builds the facts for one object from the script's output and the file contents. The files are in the order that
