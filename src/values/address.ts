@@ -9,7 +9,7 @@ import { identifierPattern } from "./lexical-rules.ts";
  */
 export type InstanceKey = string | number | undefined;
 
-/** A module call on the path from the root module. */
+/** One module call in a resource address, such as `module.a["x"]`. */
 export interface ModulePathSegment {
   readonly name: string;
   readonly key: InstanceKey;
@@ -100,7 +100,7 @@ export const withoutModuleKeys = (address: string): string =>
 export const formatCallPath = (path: readonly string[]): string =>
   formatModulePath({ modules: path.map((name) => ({ name, key: undefined })) });
 
-/** Removes the suffix, such as `(deposed 1a2b3c4d)`, that engines append to the address of a deposed object. */
+/** Removes the suffix, such as `(deposed 1a2b3c4d)`, that OpenTofu appends to the address of a deposed object. */
 export const withoutDeposedKey = (text: string): string => text.replace(/ \(deposed (?:object )?\w+\)$/, "");
 
 const index = String.raw`\[(?:\d+|"(?:[^"\\]|\\.)*")\]`;
@@ -159,7 +159,7 @@ function parseKey(text: string): string | number | null {
 export const typeAddress = ({ mode, type }: { readonly mode?: "data"; readonly type: string }): string =>
   mode === "data" ? `data.${type}` : type;
 
-/** The parts of a step's instance key: the host and, if the step has `for_each`, the `for_each` key. */
+/** The parts of a step's instance key, such as `web1/curl`: the host name and an optional `for_each` key. */
 export interface StepInstanceKeyParts {
   /** The name of the host. */
   readonly host: string;

@@ -1,8 +1,8 @@
 /**
  * @module Implements HCL numbers, which are binary floating-point numbers with a mantissa of up to 512 bits.
  *
- * OpenTofu calculates with Go's `big.Float`, and configurations can observe this: `0.7 - 0.6 == 0.1` is false, and 2^53
- * + 1 is exact. Results are rounded to the nearest value, with ties to even.
+ * OpenTofu uses Go's `big.Float`, which affects the results of expressions. For example, `0.7 - 0.6 == 0.1` is false,
+ * and `2^53+1` is exact. Results are rounded to the nearest value, with ties to even.
  */
 import { bitLength, formatMagnitude, insertDecimalPoint } from "./float-to-decimal.ts";
 
@@ -189,7 +189,7 @@ export class BigFloat {
   toNumber(): number {
     if (!this.isFinite) return this.sign * Number.POSITIVE_INFINITY;
     if (this.#exponent >= 0) return Number(this.#scaled(0));
-    // The power of two is applied in two factors, because it could underflow a double on its own.
+    // Multiply by the power of two in two steps, because the full power could underflow to zero as a double.
     const first = Math.max(this.#exponent, -1000);
     const double = Number(this.#mantissa) * 2 ** first * 2 ** (this.#exponent - first);
     return Math.abs(double) <= 2 ** -1022 && this.#exponent < -1074 ? this.#toSubnormal() : double;
@@ -199,7 +199,7 @@ export class BigFloat {
   #toSubnormal(): number {
     const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
     const shift = BigInt(-1074 - this.#exponent);
-    // Adding just under one half rounds a tie down, unless the last kept bit is odd.
+    // Round half to even: add just under one half, plus one more if the last retained bit is odd.
     const units = (size + (1n << (shift - 1n)) - 1n + ((size >> shift) & 1n)) >> shift;
     return this.sign * Number(units) * Number.MIN_VALUE;
   }

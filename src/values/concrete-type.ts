@@ -46,8 +46,8 @@ function makeWithoutOptional(type: Type): Type {
 }
 
 /**
- * Creates an object value from attributes that were converted for the type `wanted`. It reuses that type object if
- * possible, so that thousands of objects share one type and their types compare quickly.
+ * Creates an object value from attributes that have already been converted to the type `wanted`. The existing type
+ * object is reused if possible, which makes type comparisons fast across thousands of values.
  */
 export function objectOfType(wanted: ObjectType, attributes: ReadonlyMap<string, Value>): Value {
   const plain = withoutOptional(wanted) as ObjectType;

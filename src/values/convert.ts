@@ -25,15 +25,15 @@ export interface ConversionSuccess {
 /** A failed conversion. `error` gives the reason without a full stop, such as `a number is required`. */
 export interface ConversionError {
   readonly error: string;
-  /** The path of the part of the value that could not be converted. */
+  /** The path to the nested element or attribute that could not be converted. */
   readonly path: Path;
 }
 
 export type ConversionResult = ConversionSuccess | ConversionError;
 
 /**
- * Converts a value to `type` and preserves its marks. Parts whose target type is dynamic are not changed. Missing
- * optional attributes become null, and attributes that `type` does not declare are dropped.
+ * Converts a value to `type` and preserves its sensitive and ephemeral marks. Parts whose target type is `any` are left
+ * unchanged. Missing optional attributes become null, and attributes that `type` does not declare are dropped.
  */
 export function convert(value: Value, type: Type): ConversionResult {
   if (value.type === type && type.kind !== "object") return { value };
@@ -45,8 +45,8 @@ export const isConversionError = (conversion: ConversionResult): conversion is C
   "error" in conversion;
 
 /**
- * Prepends a step to the path of a conversion error. Paths are built this way so that successful conversions do not
- * allocate them.
+ * Prepends an attribute name, index or key to the path of a conversion error. Building the path only on failure avoids
+ * allocations in successful conversions.
  */
 export const prependErrorStep = (step: PathStep, { error, path }: ConversionError): ConversionError => ({
   error,
@@ -69,8 +69,8 @@ function convertCompatible(value: Value, type: Type): ConversionResult {
 }
 
 /**
- * Converts a null or unknown value. Of an unknown value's refinements, only "not null" and the length of a tuple are
- * preserved.
+ * Converts a null or unknown value. An unknown value loses all of its constraints (refinements) except "not null" and,
+ * for a tuple, its length.
  */
 function convertNullOrUnknown({ type: got, data, marks }: Value, type: Type): Value {
   const target = resultType(got, type);

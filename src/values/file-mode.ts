@@ -56,7 +56,8 @@ function parseAction(affected: number, action: string): ModeChange {
 }
 
 /**
- * All combinations of permission bits. The set-id and sticky bits are omitted, because no other bit depends on them.
+ * Every mode from 000 to 777. The setuid, setgid and sticky bits are left out because they never affect how chmod
+ * changes the other bits.
  */
 const everyMode = Array.from({ length: 0o1000 }, (_, bits) => bits);
 

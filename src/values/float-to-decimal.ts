@@ -30,15 +30,15 @@ export function formatMagnitude(mantissa: bigint, exponent: number, precision: n
 }
 
 /**
- * Returns the digits of the number between `lower` and `upper` that has the most trailing zeros and is nearest to
- * `value`.
+ * Finds the number between `lower` and `upper` with the most trailing zeros and returns its digits. Ties go to the
+ * number closest to `value`.
  */
 function findShortestDigits(value: bigint, lower: bigint, upper: bigint, inclusive: boolean): string {
   const text = value.toString();
   const fits = (candidate: bigint): boolean =>
     inclusive ? lower <= candidate && candidate <= upper : lower < candidate && candidate < upper;
   let best = value;
-  // Fewer digits always mean a larger step, so a binary search finds the shortest length.
+  // Use a binary search to find how many trailing digits can be rounded to zero without leaving the bounds.
   let low = 0;
   let high = text.length;
   while (low < high) {

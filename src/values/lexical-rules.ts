@@ -1,6 +1,4 @@
-/**
- * @module The lexical rules of HCL and Go that several layers need: identifiers, quoting, and the spelling of numbers.
- */
+/** @module Shared helpers for HCL identifiers, Go-style string quoting and number literals. */
 
 /** The pattern for the first character of an identifier. Source: HCL Native Syntax Specification, "Identifiers". */
 export const identifierStart = String.raw`[\p{ID_Start}_]`;

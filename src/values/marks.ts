@@ -4,30 +4,33 @@ import { children, rebuild, setPath } from "./nested-values.ts";
 import type { Path } from "./path.ts";
 import type { Value, ValueMark } from "./value.ts";
 
-/** The marks that apply at one path inside a value. */
+/** A path inside a value, and the marks (sensitive or ephemeral) that apply at that path. */
 export interface MarkedPath {
   readonly path: Path;
   readonly marks: ReadonlySet<ValueMark>;
 }
 
-/** Returns the value with the given mark added. */
+/** Returns the value marked as sensitive or ephemeral. */
 export function withMark(value: Value, mark: ValueMark): Value {
   return value.marks?.has(mark) ? value : withMarks(value, [mark]);
 }
 
-/** Returns the value with the given marks added. If it already has all of them, the same object is returned. */
+/** Adds marks, such as `sensitive`, to a value. Returns the same object if it already has all of them. */
 export function withMarks(value: Value, marks: Iterable<ValueMark>): Value {
   const all = new Set(value.marks);
   for (const mark of marks) all.add(mark);
   return all.size === (value.marks?.size ?? 0) ? value : { type: value.type, data: value.data, marks: all };
 }
 
-/** Removes the top-level marks of a value. Its elements keep their marks. */
+/** Removes the sensitive and ephemeral marks from the value itself. Nested elements keep their marks. */
 export function unmark(value: Value): Value {
   return value.marks === undefined ? value : { type: value.type, data: value.data };
 }
 
-/** Removes all marks at any depth and returns their paths. `markPaths(value, paths)` restores them. */
+/**
+ * Removes the sensitive and ephemeral marks at every depth and returns their paths, so that `markPaths` can restore
+ * them.
+ */
 export function unmarkDeep(value: Value): { readonly value: Value; readonly paths: readonly MarkedPath[] } {
   const paths: MarkedPath[] = [];
   return { value: strip(value, [], paths), paths };
@@ -38,7 +41,7 @@ function strip(value: Value, path: Path, found: MarkedPath[]): Value {
   return rebuild(unmark(value), (child, step) => strip(child, [...path, step], found));
 }
 
-/** Adds marks at the given paths. Paths that do not exist in the value are ignored. */
+/** Marks the given paths in a value as sensitive or ephemeral. Paths that do not exist are ignored. */
 export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
   return paths.reduce(
     (marked, { path, marks }) => setPath(marked, path, (inner) => withMarks(inner, marks)),
@@ -46,7 +49,7 @@ export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
   );
 }
 
-/** Checks whether a value or any nested value has the given mark. */
+/** Checks whether a value or any nested value has the given mark, such as `sensitive`. */
 export function containsMark(value: Value, mark: ValueMark): boolean {
   if (value.marks?.has(mark)) return true;
   for (const child of children(value)) if (containsMark(child, mark)) return true;
@@ -61,7 +64,7 @@ export function containsAnyMark(value: Value): boolean {
   return false;
 }
 
-/** Returns the marks of a value and of all its nested values. */
+/** Collects the marks (sensitive or ephemeral) from a value and all of its nested values. */
 export function marksDeep(value: Value): ReadonlySet<ValueMark> {
   const found = new Set<ValueMark>();
   collect(value, found);

@@ -1,6 +1,6 @@
 /**
- * @module Caches the results of pure functions. For example, thousands of instances share one schema, and all instances
- * on a host share one login.
+ * @module Caches the results of pure functions. This helps because many calls have the same argument, such as a schema
+ * or a host's SSH settings that thousands of resource instances share.
  */
 
 /**

@@ -14,12 +14,12 @@ export function children({ data }: Value): Iterable<Value> {
   return isEntries(data) ? data.values() : [];
 }
 
-/** Checks whether data belongs to a known list, set or tuple. */
+/** Checks whether a value's data is an array, as it is for a known list, set or tuple. */
 export function isElements(data: ValuePayload): data is readonly Value[] {
   return Array.isArray(data);
 }
 
-/** Checks whether data belongs to a known map or object. */
+/** Checks whether a value's data is a `Map`, as it is for a known map or object. */
 export function isEntries(data: ValuePayload): data is ReadonlyMap<string, Value> {
   return data instanceof Map;
 }
@@ -33,8 +33,8 @@ export function isWhollyKnown(value: Value): boolean {
 }
 
 /**
- * Checks whether all numbers in a value are finite. Expressions can produce infinities, but infinities cannot be
- * stored.
+ * Checks whether all numbers in a value are finite. An expression can evaluate to infinity, which cannot be stored in
+ * the state.
  */
 export function isWhollyFinite(value: Value): boolean {
   if (value.data instanceof BigFloat) return value.data.isFinite;
@@ -114,8 +114,8 @@ export function getPath(value: Value, path: Path): Value | undefined {
 }
 
 /**
- * Applies a single path step like {@link getPath}. Attribute steps and key steps are interchangeable for maps and
- * objects.
+ * Looks up one attribute, key or index in a value, like {@link getPath} with a single segment. Attribute names and map
+ * keys are interchangeable.
  */
 export function getStep(value: Value, step: PathStep): Value | undefined {
   const { type, data } = value;
@@ -132,7 +132,7 @@ function getStepName(step: Exclude<PathStep, { readonly index: number }>): strin
   return "attribute" in step ? step.attribute : step.key;
 }
 
-/** Returns the type of the child that a path step selects, or undefined if the type has no such child. */
+/** Returns the type of the given attribute, key or index within `type`, or undefined if it does not exist. */
 export function stepType(type: Type, step: PathStep): Type | undefined {
   switch (type.kind) {
     case "dynamic":
@@ -169,8 +169,8 @@ export function setPath(value: Value, path: Path, replacement: Value | ((inner: 
 }
 
 /**
- * Replaces the existing child that a path step selects. `same` indicates that the new child has the same type as the
- * old one.
+ * Returns a copy of a value with one existing element or attribute replaced. `same` is true if the replacement has the
+ * same type as the original.
  */
 function withChild(value: Value, step: PathStep, child: Value, same: boolean): Value {
   const { data, type } = value;

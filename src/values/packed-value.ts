@@ -16,10 +16,16 @@ interface PackedObject {
 /** The result of {@link pack}: either a compact object or a value that was left unchanged. */
 export type PackedValue = Value | PackedObject;
 
-/** Returns the most recent attribute order for a type, so that objects with the same order share one array of names. */
+/**
+ * Caches the most recent list of attribute names for each type, so that objects with the same attribute order can share
+ * one array.
+ */
 const lastOrder = memoize((_: Type) => ({ names: [] as readonly string[] }));
 
-/** Converts an unmarked object or map to its compact form. Other values are returned unchanged. */
+/**
+ * Converts an object or map to a compact form that uses less memory. Other values, and values marked as sensitive or
+ * ephemeral, are returned unchanged.
+ */
 export function pack(value: Value): PackedValue {
   const { type, data, marks } = value;
   if (!isEntries(data) || marks !== undefined) return value;
@@ -30,7 +36,10 @@ export function pack(value: Value): PackedValue {
   return { type, names: last.names, values: [...data.values()] };
 }
 
-/** Restores a packed value with its marks and attribute order. A compact object yields a new value on each call. */
+/**
+ * Reverses {@link pack} and preserves the attribute order. Unpacking a compact object allocates a new value on each
+ * call.
+ */
 export function unpack(packed: PackedValue): Value {
   if ("data" in packed) return packed;
   const { type, names, values } = packed;

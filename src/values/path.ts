@@ -28,7 +28,7 @@ export function isWithinPath(path: Path, ancestor: Path): boolean {
   return ancestor.length <= path.length && ancestor.every((step, i) => stepEquals(step, path[i]!));
 }
 
-/** Checks whether two paths have the same steps. */
+/** Checks whether two attribute paths are equal. */
 export function pathEquals(a: Path, b: Path): boolean {
   return a.length === b.length && isWithinPath(a, b);
 }

@@ -1,5 +1,5 @@
 /**
- * @module Converts between typed values and the plain JavaScript data that resource kinds work with.
+ * @module Converts between typed HCL values and the plain JavaScript data that resource implementations use.
  *
  * Integers are never rounded, because an integer that is too large for a double becomes a bigint. A fraction becomes
  * the nearest double, which preserves every decimal with up to 15 significant digits.
@@ -21,7 +21,7 @@ import {
   type Value,
 } from "./value.ts";
 
-/** A value as plain JavaScript data, without its type and marks. */
+/** An HCL value as plain JavaScript data, without type or sensitivity information. */
 export type Plain = null | string | number | bigint | boolean | Unknown | readonly Plain[] | PlainObject;
 
 /** An object or map as plain JavaScript data. */
@@ -29,7 +29,7 @@ export interface PlainObject {
   readonly [name: string]: Plain;
 }
 
-/** A value that may be unknown as a whole, or in any element of a list or map. */
+/** A value of type `T` that may be unknown ("known after apply") or contain unknown list or map elements. */
 export type MaybeUnknown<T> =
   | Unknown
   | (Plain extends T | null
@@ -45,8 +45,9 @@ export function isPlainObject(plain: Plain | undefined): plain is PlainObject {
 }
 
 /**
- * Converts a value to plain data without types and marks. Lists, sets and tuples become arrays, maps and objects become
- * objects, and unknown values remain {@link Unknown}. A fraction such as 1/3 is rounded to the nearest double.
+ * Converts an HCL value to plain JavaScript data, dropping type and sensitivity information. Lists, sets and tuples
+ * become arrays, maps become objects, and unknown values remain {@link Unknown}. A fraction such as 1/3 is rounded to
+ * the nearest double.
  */
 export function toPlain({ data }: Value): Plain {
   if (data === null || typeof data === "string" || typeof data === "boolean" || data instanceof Unknown)

@@ -47,8 +47,8 @@ export function distinctValues(elements: readonly Value[]): Value[] {
 }
 
 /**
- * Returns a function that checks in constant time whether a value equals one of the elements. The elements must be
- * wholly known.
+ * Returns a function that checks in constant time whether a value equals one of the elements. The elements must not
+ * contain unknown values.
  */
 export function createMembershipTest(elements: readonly Value[]): (value: Value) => boolean {
   const buckets = new Map<string, Value[]>();

@@ -1,6 +1,6 @@
 /**
- * @module Handles the special cases of sets. Marks apply to a whole set instead of its elements, and unknown elements
- * make its size unknown.
+ * @module Handles two special cases of HCL sets: a sensitive or ephemeral element marks the whole set, and unknown
+ * elements make the set's size unknown.
  */
 import { marksDeep, unmarkDeep, withMarks } from "./marks.ts";
 import { isElements, isWhollyKnown } from "./nested-values.ts";
@@ -16,15 +16,15 @@ export function isSetOfUnknownSize({ type, data }: Value): boolean {
 }
 
 /**
- * Normalises a set by sorting its elements, removing duplicates and moving the elements' marks to the set. Other values
- * are returned unchanged.
+ * Normalises a set by sorting its elements, removing duplicates and moving any sensitive or ephemeral marks from the
+ * elements to the set itself. Other values are returned unchanged.
  */
 export function hoistMarks(value: Value): Value {
   if (value.type.kind !== "set" || !isElements(value.data)) return value;
   return withMarks(markedSet(value.type.element, value.data), value.marks ?? []);
 }
 
-/** Creates a set like `setValue`, but moves all marks from the elements to the set, as OpenTofu does. */
+/** Creates a set. As in OpenTofu, sensitive and ephemeral marks are moved from the elements to the set itself. */
 export function markedSet(element: Type, elements: readonly Value[]): Value {
   const marks = new Set(elements.flatMap((value) => [...marksDeep(value)]));
   if (marks.size === 0) return setValue(element, elements);

@@ -2,26 +2,35 @@
 import { withKey } from "./address.ts";
 
 /**
- * Identifies the circuit, step and host of a resource instance. For a plain resource outside any circuit, only
- * `address` is set.
+ * Identifies a resource instance by its step, its host and the enclosing `circuit` block. For a plain OpenTofu
+ * resource, only `address` is set.
  */
 export interface StepIdentity {
   readonly address: string;
   readonly circuit?: string | undefined;
-  /** The step or handler, preceded by the module calls that contain it: `nginx/site`. */
+  /** The name of the step or handler, prefixed with any enclosing module calls, such as `nginx/site`. */
   readonly member?: string | undefined;
   /** The instance's key in the step's `for_each`, if the step has one. */
   readonly ownKey?: string | undefined;
   readonly host?: string | undefined;
-  /** Set for a handler that has the same name as a step of its circuit. Its name gets the suffix `(handler)`. */
+  /**
+   * True for a handler that has the same name as a step. Output then adds `(handler)` to the name to distinguish the
+   * two.
+   */
   readonly sharesStepName?: true;
 }
 
-/** Formats `nginx/site` as `nginx / site`. A slash inside the key of a module call is not changed. */
+/**
+ * Formats a step path such as `nginx/site` as `nginx / site`. Slashes inside a quoted `for_each` key are left
+ * unchanged.
+ */
 export const formatMemberPath = (member: string): string =>
   member.replace(/"(?:[^"\\]|\\.)*"|\//g, (part) => (part === "/" ? " / " : part));
 
-/** Returns a name such as `web / nginx / site["blog"] on web1`, or undefined for a resource outside of circuits. */
+/**
+ * Returns a step's display name, such as `web / nginx / site["blog"] on web1`, or undefined for a plain OpenTofu
+ * resource.
+ */
 export function stepName({
   circuit,
   member,
@@ -34,5 +43,5 @@ export function stepName({
   return `${circuit} / ${withKey(formatMemberPath(member), ownKey)}${suffix}${host === undefined ? "" : ` on ${host}`}`;
 }
 
-/** Returns the name of an instance for human-readable output: its {@link stepName} if it has one, and otherwise its address. */
+/** Returns the name to display for a resource instance: its step name if it belongs to a step, or else its address. */
 export const displayName = (instance: StepIdentity): string => stepName(instance) ?? instance.address;

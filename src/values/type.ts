@@ -10,7 +10,7 @@ export type Type =
   | { readonly kind: "string" }
   | { readonly kind: "number" }
   | { readonly kind: "bool" }
-  /** The type that a constraint writes as `any`. The actual type is unknown or is determined by the value. */
+  /** The type that is written as `any` in HCL. The actual type is either not known yet or determined by the value. */
   | { readonly kind: "dynamic" }
   | { readonly kind: "list"; readonly element: Type }
   | { readonly kind: "set"; readonly element: Type }
@@ -72,7 +72,7 @@ function objectTypeEquals(a: ObjectType, b: ObjectType): boolean {
   });
 }
 
-/** Checks whether any part of a type is dynamic. */
+/** Checks whether a type is or contains the dynamic type (`any` in HCL). */
 export function hasDynamic(type: Type): boolean {
   if (type.kind === "dynamic") return true;
   if ("element" in type) return hasDynamic(type.element);

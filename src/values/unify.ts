@@ -88,7 +88,7 @@ function unifyCollections(
   return kind === "list" ? listOf(element) : kind === "set" ? setOf(element) : mapOf(element);
 }
 
-/** Unifies a mix of objects and maps as maps, or a mix of tuples and lists as lists. */
+/** Finds a common map type for a mix of objects and maps, or a common list type for a mix of tuples and lists. */
 function unifyStructuralWithCollection(
   types: readonly Type[],
   kinds: ReadonlySet<Type["kind"]>,
@@ -149,7 +149,7 @@ function tuplesToList(types: readonly TupleType[]): Type | undefined {
   return element === undefined ? undefined : listOf(element);
 }
 
-/** Returns the most general of the given types to which all the others can be converted. */
+/** Picks the most general type in the list, which must be a valid conversion target for all the others. */
 function mostGeneral(types: readonly Type[]): Type | undefined {
   const preferred = types
     .filter(({ kind }) => kind !== "dynamic")

@@ -35,7 +35,7 @@ export function formatUrn({ namespace, address }: InstanceUrn): string {
   return `${urnPrefix}${[percentEncode(namespace), path, percentEncode(type), last].join("::")}`;
 }
 
-/** The name of the workspace that always exists. The embedded engine supports no other workspace. */
+/** The name of the default workspace. It is the only workspace that Conn3x's built-in engine supports. */
 export const defaultWorkspace = "default";
 
 /** Parses an instance's URN. Returns undefined if the URN is invalid or not in canonical form. */
@@ -89,10 +89,7 @@ function parseKey({ each, count }: Readonly<Record<string, string | undefined>>)
  */
 export type UrnResolver = (address: string) => string | undefined;
 
-/**
- * Creates a function that converts addresses in a workspace to URNs. The embedded engine always uses the workspace
- * `default`.
- */
+/** Creates a function that converts resource addresses in the given workspace to URNs. */
 export const createUrnResolver =
   (workspace: string = defaultWorkspace): UrnResolver =>
   (address) => {

@@ -5,8 +5,9 @@ import { typeEquals } from "./type.ts";
 import { Unknown, type Value, type ValuePayload } from "./value-representation.ts";
 
 /**
- * Checks whether two values have the same type and data, ignoring marks and refinements. Two unknown values of the same
- * type are equal, as is required for comparing plans. In contrast, HCL's `==` operator would return unknown.
+ * Checks whether two values have the same type and data, ignoring sensitivity and any constraints on unknown values.
+ * Two unknown values of the same type count as equal so that plans can be compared, whereas HCL's `==` would return
+ * unknown.
  */
 export function valuesEqual(a: Value, b: Value): boolean {
   return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data));

@@ -2,7 +2,10 @@
 import type { BigFloat } from "./big-float.ts";
 import type { Type } from "./type.ts";
 
-/** Constraints on an unknown value. These are the subset of OpenTofu's refinements that Conn3x uses. */
+/**
+ * Facts that are already known about a "known after apply" value, such as that it is not null. OpenTofu calls these
+ * refinements, and Conn3x supports a subset of them.
+ */
 export interface UnknownValueRefinement {
   readonly notNull?: boolean;
   /** A known prefix of the final string. */
@@ -21,7 +24,10 @@ export class Unknown {
     Object.defineProperty(Unknown.prototype, unknownBrand, { value: true });
   }
 
-  /** Makes `instanceof` accept every copy of this class. Conn3x and `conn3x/kind` are separate bundles that exchange values. */
+  /**
+   * Makes `instanceof` work across bundles. Conn3x and `conn3x/kind` each bundle their own copy of this class and pass
+   * values to each other.
+   */
   static [Symbol.hasInstance](value: unknown): boolean {
     return typeof value === "object" && value !== null && unknownBrand in value;
   }
@@ -34,7 +40,7 @@ export class Unknown {
  */
 export type ValueMark = "sensitive" | "ephemeral";
 
-/** The content of a {@link Value}, without its type and marks. */
+/** The raw data of a {@link Value}, without type or sensitivity information. */
 export type ValuePayload =
   | null
   | Unknown
@@ -44,10 +50,10 @@ export type ValuePayload =
   | readonly Value[]
   | ReadonlyMap<string, Value>;
 
-/** A typed value, which may be null, unknown or marked. */
+/** A typed HCL value, which may be null, unknown, sensitive or ephemeral. */
 export interface Value {
   readonly type: Type;
   readonly data: ValuePayload;
-  /** The marks of this value, if any. The elements of a collection carry their marks separately. */
+  /** Flags that mark this value as sensitive or ephemeral. Elements of a collection are marked separately. */
   readonly marks?: ReadonlySet<ValueMark>;
 }

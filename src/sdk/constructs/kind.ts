@@ -8,7 +8,7 @@ declare const attributesType: unique symbol;
 
 type StepOrHandlerRole = "step" | "handler";
 
-/** The kind and settings of a step or handler, as returned by a call such as `file({ path: "/etc/motd" })`. */
+/** The type and settings of a step or handler, as returned by a call such as `file({ path: "/etc/motd" })`. */
 export interface Definition<R extends StepOrHandlerRole, Settings, Attributes> {
   readonly role: R;
   readonly kind: string;
@@ -16,15 +16,15 @@ export interface Definition<R extends StepOrHandlerRole, Settings, Attributes> {
   readonly [attributesType]?: [Settings, Attributes];
 }
 
-/** A function, such as `file`, that creates step or handler definitions of one kind. */
+/** A factory function, such as `file`, that takes settings and returns a step or handler definition. */
 export interface Kind<R extends StepOrHandlerRole, Settings, Attributes> {
   (settings: Inputs<Settings>): Definition<R, Settings, Attributes>;
-  /** The name of the kind, which is its block type in HCL. */
+  /** The name of the step or handler type, such as `file`. It is also the block name in HCL. */
   readonly kind: string;
 }
 
 /**
- * Creates a typed function for a kind that a plug-in provides.
+ * Creates a typed factory function, like the built-in `file(...)`, for a step or handler type that a plug-in provides.
  *
  * @example
  * const profileVariable: Kind<"step", { name: string; value: string }, unknown> = declareKind("step",

@@ -1,6 +1,6 @@
 /**
- * @module Creates placeholders, which represent expressions inside JavaScript strings until synthesis. They contain a
- * random part so that text from a file or a server cannot forge one.
+ * @module Creates placeholders, which stand in for HCL expressions inside JavaScript strings until the configuration is
+ * generated. Each placeholder includes a random number, so untrusted text cannot forge it.
  */
 import { randomBytes } from "node:crypto";
 import type { IConstruct } from "constructs";

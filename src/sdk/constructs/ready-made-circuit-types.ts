@@ -1,6 +1,6 @@
 /**
- * @module Infers the types of a module's variables and outputs from its `source`. Only ready-made circuits have known
- * types.
+ * @module Infers the TypeScript types of a module's variables and outputs from its `source`. Types are available only
+ * for the modules that ship with Conn3x (`conn3x//...`).
  */
 import type { ReadyMadeCircuits } from "./circuits.generated.ts";
 import type { Inputs } from "./input-types.ts";
@@ -23,7 +23,8 @@ export type ModuleVariables<Source extends string> = Source extends ReadyMadeCir
     };
 
 /**
- * A module source. Sources that start with `conn3x//` must name a ready-made circuit, so that typos are compile errors.
+ * A module's `source` string. If it starts with `conn3x//`, it must name a module that ships with Conn3x, so a typo
+ * causes a compile error.
  */
 export type CheckedModuleSource<Source extends string> = Source extends ReadyMadeCircuitSource
   ? Source

@@ -14,7 +14,7 @@ import type { CheckedModuleSource, ModuleOutputs, ModuleVariables } from "./read
 import { pathFromTarget, SynthesisError } from "./synthesis-target.ts";
 
 export interface HandlerOptions extends CommonConstructOptions {
-  /** The login settings that override those of the circuit. */
+  /** SSH connection settings for this step or handler. They override the defaults in the enclosing `circuit` block. */
   ssh?: Input<Ssh>;
 }
 
@@ -26,7 +26,7 @@ interface StepAndModuleOptions extends CommonConstructOptions {
   for_each?: Input<Record<string, unknown> | readonly string[]>;
   /** A condition that is evaluated per host. Hosts on which it is false are skipped. */
   when?: Input<boolean>;
-  /** Whether to run on only one of the circuit's hosts. */
+  /** Whether to run on a single host instead of on every host, like Ansible's `run_once`. */
   run_once?: boolean;
   /** The handlers to notify. They run on each host where this step or module made a change. */
   notify?: readonly AnyHandler[];
@@ -47,11 +47,13 @@ export interface Condition {
 export interface StepOptions<Settings = Record<string, unknown>>
   extends StepAndModuleOptions,
     HandlerOptions {
-  /** The host to delegate the step to, given as the name of a host in the circuit or as login settings. */
+  /**
+   * Runs the step on a different host, like Ansible's `delegate_to`. Accepts a host name or SSH connection settings.
+   */
   run_on?: Input<string | (Ssh & { address: string })>;
   /**
-   * Whether to delete or keep the object when the step is removed. By default, objects that Conn3x created are deleted
-   * and adopted objects are kept.
+   * Whether to delete the managed object, such as a file, when the step is removed from the configuration. By default,
+   * it is deleted only if Conn3x created it.
    */
   on_remove?: Input<"delete" | "keep">;
   /** Controls how drift is handled. `ignore` lists the settings that are managed externally. */
@@ -86,7 +88,7 @@ interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions 
    */
   source: CheckedModuleSource<Source>;
   version?: string;
-  /** The name of the circuit to run, if the module defines more than one. */
+  /** The name of the `circuit` block to run, if the module defines more than one. */
   circuit?: string;
 }
 
@@ -121,7 +123,9 @@ abstract class CircuitChildConstruct<Options extends CommonConstructOptions> ext
   }
 }
 
-/** A step, which manages one object or runs one command on each host of a circuit. */
+/**
+ * A step, which is similar to an Ansible task. It manages one object, such as a file, or runs one command on each host.
+ */
 export class Step<
   Settings = Record<string, unknown>,
   Attributes = unknown,
@@ -130,8 +134,8 @@ export class Step<
   /** The step's settings, such as `path` for a file. CDK aspects may modify them before synthesis. */
   readonly settings: Inputs<Settings>;
   /**
-   * A reference to all instances of the step, keyed by `HOST`, or by `HOST/KEY` with `for_each`. Use it in outputs,
-   * other circuits and other resources.
+   * A reference to all instances of the step, keyed by host name (`HOST/KEY` if the step uses `for_each`). Use it to
+   * refer to the step from outputs, other resources and other `circuit` blocks.
    */
   readonly instances = reference<Record<string, Settings & Attributes & CommonAttributes>>(
     (scope) => this.compiledAddress(scope),
@@ -149,14 +153,14 @@ export class Step<
     this.settings = { ...settings };
   }
 
-  /** Checks whether a construct is a step of the given kind, as in `Step.is(node, file)`. */
+  /** Checks whether a construct is a step of the given type, as in `Step.is(node, file)`. */
   static is<S, A>(construct: IConstruct, { kind }: Kind<"step", S, A>): construct is Step<S, A> {
     return construct instanceof Step && construct.kind === kind;
   }
 
   /**
-   * A reference to the step's settings and results on the current host, for use in later steps of the same circuit. If
-   * the step has `for_each`, use {@link at} instead.
+   * A reference that lets later steps read this step's settings and results on the current host. If the step uses
+   * `for_each`, use {@link at} instead.
    */
   get attributes(): Reference<Settings & Attributes & CommonAttributes> {
     return reference((scope) => this.#onSameHost(scope));
@@ -231,7 +235,10 @@ export class Handler<
   }
 }
 
-/** A call to a circuit module. The module's steps run at this position in the calling circuit. */
+/**
+ * A call to a reusable module of steps, similar to including an Ansible role. The module's steps run at the position of
+ * the call.
+ */
 export class Module<
   Outputs = unknown,
   Source extends string = string,

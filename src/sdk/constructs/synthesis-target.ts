@@ -2,7 +2,7 @@
 import { relative, sep } from "node:path";
 import type { IConstruct } from "constructs";
 
-/** An adapter that detects and resolves the tokens of a CDK. */
+/** An adapter that detects and resolves CDK tokens, which are placeholders for values that are computed later. */
 export interface TokenAdapter {
   isToken(value: unknown): boolean;
   /** Resolves a token to the JSON that the CDK would write to `cdk.tf.json`, in which every string is a template. */

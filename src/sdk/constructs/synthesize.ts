@@ -1,6 +1,6 @@
 /**
- * @module Converts a construct tree to a configuration in HCL's JSON syntax. The regular compiler then processes this
- * configuration, so circuits behave the same in TypeScript and HCL.
+ * @module Converts a construct tree to a configuration in HCL's JSON syntax. The result goes through the same compiler
+ * as handwritten HCL, so TypeScript and HCL configurations behave identically.
  */
 import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
@@ -18,8 +18,8 @@ import { toHclTree } from "./to-hcl-expression.ts";
  */
 export function synthesize(root: IConstruct): Record<string, unknown> {
   const circuits = new BlockTree();
-  // Blocks other than circuits go into a separate file that bypasses the Conn3x compiler. The compiler lacks the
-  // schemas of other providers, so it could not distinguish their nested blocks from attributes.
+  // Ordinary OpenTofu blocks go into a separate file that bypasses the Conn3x compiler. Without the schemas of other
+  // providers, the compiler could not distinguish their nested blocks from attributes.
   const others = new BlockTree();
   for (const element of BlockConstruct.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];
@@ -31,8 +31,8 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
 }
 
 /**
- * Converts a circuit to JSON. The body is an array, which preserves the order of steps and modules (HCL JSON Syntax
- * Specification, "Structural Elements").
+ * Converts a `circuit` block to JSON. The body is written as an array to preserve the order of its steps and module
+ * calls (HCL JSON Syntax Specification, "Structural Elements").
  */
 function circuitJson(circuit: BlockConstruct): Json<number> {
   const members = BlockConstruct.ownedBy(circuit).map((member) => ({
@@ -74,8 +74,8 @@ function addressJson(value: unknown, scope: IConstruct): Json<number> {
 }
 
 /**
- * Converts an argument that must be a literal. Expressions are rejected because the engine would treat them as plain
- * text.
+ * Converts an argument that must be a literal value. Expressions are rejected because OpenTofu would treat them as
+ * plain text.
  */
 function constantJson(name: string, value: unknown, scope: IConstruct): Json<number> {
   const text = JSON.stringify(value);

@@ -27,7 +27,7 @@ const emptyRange = { file: new SourceFile("", ""), start: 0, end: 0 };
 export const toHclTree = (value: unknown, scope: IConstruct): Expression =>
   parse(toHclSource(value, scope), scope);
 
-/** Converts a JavaScript value to HCL source code, as seen from the construct `scope`. */
+/** Converts a JavaScript value to HCL source code. References are written relative to the construct `scope`. */
 export function toHclSource(value: unknown, scope: IConstruct): string {
   if (typeof value === "string") return stringSource(value, scope);
   const render = expressions.get(Object(value));
@@ -102,8 +102,8 @@ function dataSource(value: unknown, scope: IConstruct, inner: typeof toHclSource
 }
 
 /**
- * Checks whether a value is a plain object. Objects from other realms are accepted, because Jest runs tests in a
- * separate realm.
+ * Checks whether a value is a plain object. This also accepts objects from other JavaScript contexts, because Jest runs
+ * tests in a separate VM context.
  */
 function isPlainObject(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
@@ -132,8 +132,8 @@ function computedSource(part: string, scope: IConstruct): string | undefined {
 }
 
 /**
- * Converts a resolved CDK token to HCL source code. The token may contain placeholders for expressions that were passed
- * to CDK functions.
+ * Converts a resolved CDK token to HCL source code. If a Conn3x expression was passed to a CDK function, the token
+ * contains a placeholder for it, which is expanded here.
  */
 function resolvedSource(value: unknown, scope: IConstruct): string {
   if (typeof value !== "string") return dataSource(value ?? null, scope, resolvedSource);

@@ -1,6 +1,6 @@
 /**
- * @module Writes the synthesized files and compiles them. Compiling reports errors during synthesis and makes the
- * directory usable by any engine.
+ * @module Writes the synthesized files and runs `conn3x compile` on them. This reports errors early and lets OpenTofu
+ * or Terraform use the directory directly.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { synthesize } from "./synthesize.ts";
 /**
  * Writes the files of an app or stack to its output directory and compiles them.
  *
- * @returns the compiler's warnings, including those about features that work only when `conn3x` runs the engine
+ * @returns the compiler's warnings, such as for features that are unavailable when OpenTofu is run directly
  */
 export function writeAndCompile(root: IConstruct): string {
   const files = synthesize(root);
@@ -22,7 +22,7 @@ export function writeAndCompile(root: IConstruct): string {
   mkdirSync(directory, { recursive: true });
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(directory, name), `${JSON.stringify(content, undefined, 2)}\n`);
-  // Compile in a child process, because CDK synthesis is synchronous and a process can load the plug-ins of only one
+  // Compile in a child process, because CDK synthesis is synchronous and each process can load plug-ins from only one
   // directory.
   const { status, stderr, error } = runProgramSync(
     process.execPath,
@@ -43,8 +43,8 @@ export function writeAndCompile(root: IConstruct): string {
 }
 
 /**
- * Adds the names of the circuit and the step, handler or module to each source location in the compiler's messages. A
- * line number alone is of little use in a generated file. The enclosing blocks are found by their indentation.
+ * Appends the names of the enclosing blocks to each source location in the compiler's messages, because a line number
+ * in a generated file is of little use. The blocks are found by their indentation.
  */
 function addMemberNames(diagnostics: string, directory: string): string {
   const locations = new RegExp(formatLocation("(main\\.circuit\\.hcl\\.json)", "(\\d+)"), "g");

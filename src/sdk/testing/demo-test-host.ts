@@ -1,7 +1,4 @@
-/**
- * @module Provides an in-process SSH host on the loopback interface, so that the contract suite can run without a real
- * host.
- */
+/** @module Starts an in-process SSH server on localhost, so that resource types can be tested without a real host. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,8 +13,8 @@ export interface DemoTestHostOptions extends DemoHostOptions {
 }
 
 /**
- * Registers hooks that start and stop an in-process test host. Call this function once at the top level of a test file.
- * The returned function provides the host and works only inside tests and hooks.
+ * Registers hooks that start and stop an in-process test host. Call this once at the top level of a test file. It
+ * returns a getter for the host, which may only be called inside tests and hooks.
  */
 export function useDemoHost({ clear = [], ...options }: DemoTestHostOptions = {}): () => ContractHost {
   let host: DemoHost;

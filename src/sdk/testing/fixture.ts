@@ -1,4 +1,4 @@
-/** @module Provides the host, provider and settings that the contract tests of one test case share. */
+/** @module Sets up the host, provider and settings that are shared by all lifecycle tests for one test case. */
 import { beforeAll, expect } from "vitest";
 import type { ChangeReasonKind, Decision } from "../../revision/plan-decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
@@ -6,9 +6,7 @@ import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 
-/**
- * A host for the contract suite, with shell access that lets tests inspect and modify it independently of the provider.
- */
+/** A test host. Its shell access lets tests inspect and modify it without going through the provider. */
 export interface ContractHost {
   /** The settings of the `ssh` block that connects to the host. */
   readonly ssh: PlainObject;
@@ -50,7 +48,8 @@ export function createFixture(
     created: () => driver().apply(undefined, settings()),
     provable: row.proof !== undefined,
     /**
-     * Checks whether the test case's `proof` script succeeds on the host. Returns false if the case has no such script.
+     * Runs the test case's verification script (`proof`) on the host and returns whether it succeeded. Returns false if
+     * the test case does not define the script.
      */
     isProven: async () => row.proof !== undefined && (await stage().shell(row.proof(root))) === 0,
     expectReason: ({ reasons }: Decision, kind: ChangeReasonKind): void => {

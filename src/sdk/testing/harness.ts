@@ -1,5 +1,5 @@
 /**
- * @module Calls a provider the way an engine does, and checks every response against the rules that OpenTofu Core
+ * @module Calls a provider the way OpenTofu does, and checks every response against the rules that OpenTofu Core
  * enforces.
  */
 import { expect } from "vitest";
@@ -19,7 +19,7 @@ export interface StoredInstance {
   readonly private: Uint8Array;
 }
 
-/** Simulates an engine for one resource type. */
+/** Simulates OpenTofu's plan, apply and refresh calls for one resource type. */
 export interface EngineSimulator {
   /** Plans a change, and fails the test if the plan violates a protocol rule. */
   plan(stored: StoredInstance | undefined, settings: PlainObject | undefined): Promise<PlanResponse>;
@@ -33,7 +33,10 @@ export interface EngineSimulator {
     settings: PlainObject | undefined,
     before?: PlainObject,
   ): Promise<AppliedInstance>;
-  /** Creates the initial and the final plan without applying them, and returns the final plan's action. */
+  /**
+   * Plans twice, as OpenTofu does during plan and again during apply, and returns the second plan's action. Nothing is
+   * applied.
+   */
   planTwice(
     stored: StoredInstance | undefined,
     before: PlainObject,
@@ -59,18 +62,24 @@ export function normalizeSettings({ blocks }: BlockSchema, settings: PlainObject
   return { ...settings, ...Object.fromEntries(inner) };
 }
 
-/** The provider that the contract suite tests, which is called either in-process or over gRPC. */
+/** The provider under test, which is called either in-process or over gRPC. */
 export interface ContractProvider
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
-  /** Upgrades a stored object, given as JSON, that already has the current schema version. */
+  /**
+   * Runs the provider's state upgrade on a JSON-encoded resource instance that is already at the current schema
+   * version.
+   */
   upgrade(type: string, json: string): Promise<StateUpgradeResult>;
   /**
    * Signals the start of a new plan or apply phase (a graph walk in OpenTofu). Providers that keep no state between
    * plan calls can omit this method.
    */
   begin?(): Promise<void>;
-  /** Whether plans include the reasons for a change. The plugin protocol has no field for them. */
+  /**
+   * Whether the provider's plans include the reason for each change. Reasons are unavailable over gRPC, because the
+   * plugin protocol does not carry them.
+   */
   readonly givesReasons: boolean;
 }
 
@@ -107,8 +116,8 @@ export function createDriver(provider: ProviderUnderSimulation, type: string): E
   };
 
   /**
-   * Creates the initial plan. For a replacement, OpenTofu Core also plans the new object and passes along the private
-   * data (rule E11).
+   * Simulates the plan phase. For a replacement, OpenTofu Core makes a second call to plan the new object, and passes
+   * it the private data from the first call (rule E11).
    */
   const planFirst = async (stored: StoredInstance | undefined, config: Value) => {
     await provider.begin?.();
@@ -120,7 +129,8 @@ export function createDriver(provider: ProviderUnderSimulation, type: string): E
   };
 
   /**
-   * Creates the final plan during apply. For a replacement, the old object has already been destroyed at this point.
+   * Plans the change again, as OpenTofu does during apply. A replacement is planned as a create, because the old object
+   * would already have been destroyed.
    */
   const planAgain = async (stored: StoredInstance | undefined, first: InitialPlans, config: Value) => {
     await provider.begin?.();
@@ -147,7 +157,10 @@ export function createDriver(provider: ProviderUnderSimulation, type: string): E
     return response;
   };
 
-  /** Checks that a state upgrade leaves an object unchanged. Engines upgrade every instance before each plan. */
+  /**
+   * Checks that upgrading an up-to-date state does not change it. OpenTofu runs the upgrade on every instance before
+   * each plan.
+   */
   const checkUpgrade = async (state: Value) => {
     if (provider.upgrade === undefined) return;
     const json = jsonText(toJson(state, schemaType(schema)));

@@ -1,5 +1,5 @@
 /**
- * @module `conn3x/kind/testing`: the contract test suite for custom kinds. It requires vitest.
+ * @module `conn3x/kind/testing`: a ready-made vitest suite that tests the lifecycle of custom resource types.
  *
  * @example
  * defineLifecycleTests(useDemoHost(), [{ type: "conn3x_motd_part", settings: () => ({ name: "a", text: "hello" }), …
@@ -24,8 +24,8 @@ export type { LifecycleCase } from "./lifecycle-case.ts";
  * rules that OpenTofu Core enforces.
  *
  * @param getHost returns the test host. Use {@link useDemoHost} for an in-process host, or supply a real one.
- * @param cases one or more test cases for each kind
- * @param customKinds the kinds to register and test
+ * @param cases one or more test cases for each resource type
+ * @param customKinds the custom resource types to register and test
  */
 export function defineLifecycleTests(
   getHost: () => ContractHost,

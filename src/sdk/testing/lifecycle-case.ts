@@ -1,4 +1,4 @@
-/** @module Defines the test cases for the contract suite. */
+/** @module Defines the format of a test case for the resource lifecycle tests. */
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /**
@@ -9,31 +9,31 @@ import type { PlainObject } from "../../values/plain-data.ts";
 export interface LifecycleCase {
   /** The resource type to test, such as `conn3x_file`. */
   readonly type: string;
-  /** A label that distinguishes multiple test cases for the same kind. */
+  /** A label that distinguishes multiple test cases for the same resource type. */
   readonly title?: string;
-  /** Returns a script that sets up the object's prerequisites. */
+  /** Returns a shell script that prepares the host before the resource under test is created. */
   readonly prepare?: (root: string) => string;
-  /** Returns the initial settings of the object. Any paths should be inside `root`. */
+  /** Returns the initial settings of the resource under test. Any paths should be inside the test directory `root`. */
   readonly settings: (root: string) => PlainObject;
   /**
    * The name of the one setting that keeps its value in the unknown-value tests. All other settings become "known after
    * apply".
    */
   readonly known?: string;
-  /** Returns the settings for an in-place update of the object. Omit it if the kind has nothing to update. */
+  /** Returns settings that cause an in-place update. Omit this if the resource type cannot be updated in place. */
   readonly edited?: (root: string) => PlainObject;
-  /** Returns settings that force replacement of the object. Omit it if no setting forces replacement. */
+  /** Returns settings that force the resource to be replaced. Omit this if the resource type is never replaced. */
   readonly another?: (root: string) => PlainObject;
   /**
-   * The name of the setting that is expected to force replacement when the `another` settings are applied. Defaults to
-   * the setting named by `known`.
+   * The setting that the plan should report as forcing replacement in the replacement test. Defaults to the value of
+   * this test case's `known` field.
    */
   readonly anotherBy?: string;
   /**
    * Additional settings that force replacement, each with a new value. These replacements are planned but not applied.
    */
   readonly otherIdentities?: PlainObject;
-  /** Whether the update changes only the state and runs nothing on the host. */
+  /** Whether the test case's in-place update changes only the state, without running any commands on the host. */
   readonly editedRunsNothing?: boolean;
   /** The reason that the plan is expected to give for the update. By default, a configuration change is expected. */
   readonly editedBecause?: "triggers";
@@ -46,12 +46,18 @@ export interface LifecycleCase {
    * after `edited` is applied. Omit it if the resource type does not change the host.
    */
   readonly proof?: (root: string) => string;
-  /** Returns a script that deletes the object from the host. Omit it if the object cannot be deleted. */
+  /**
+   * Returns a script that deletes the managed object from the host behind the provider's back. Omit this if the object
+   * cannot be deleted.
+   */
   readonly vanish?: (root: string) => string;
-  /** Whether the object stays on the host by default when its step is removed, even though Conn3x created it. */
+  /**
+   * Whether the managed object is left on the host by default when the resource is destroyed, even though Conn3x
+   * created it.
+   */
   readonly staysWhenRemoved?: boolean;
   /**
-   * Whether a refresh never contacts the host for this resource type. This is true for actions such as a service
+   * Whether a refresh skips contacting the host for this resource type, as it does for actions such as a service
    * restart (rule C10).
    */
   readonly isNeverRead?: boolean;

@@ -1,4 +1,4 @@
-/** @module Tests the lifecycle of a kind on a host: create, no-op plan, drift, repair, update and delete. */
+/** @module Tests the lifecycle of a resource type on a host: create, no-op plan, drift, repair, update and delete. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";

@@ -15,7 +15,8 @@ export function defineUnknownValueTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;
 
   /**
-   * Returns variants of a configuration in which each setting, all settings together, or the SSH address is unknown.
+   * Returns copies of a configuration with unknown values: one for each setting, one with all of those settings
+   * unknown, and one with an unknown SSH address.
    */
   const listUnknownVariants = (config: PlainObject): readonly PlainObject[] => {
     const { attributes } = provider().schema.resources.get(row.type)!;
@@ -125,7 +126,7 @@ export function defineReplacementTests(fixture: ContractTestFixture): void {
       await driver().apply(replaced, undefined);
       if (row.staysWhenRemoved) return;
 
-      // An adopted object must not be deleted, even when it is replaced.
+      // An object that existed before Conn3x managed it must stay on the host, even when the resource is replaced.
       await created();
       const adopted = await created();
       const instead = await driver().apply(adopted, another);

@@ -15,7 +15,7 @@ const openBrace = 0x7b;
 const closeBrace = 0x7d;
 const openBracket = 0x5b;
 const closeBracket = 0x5d;
-/** Characters below this code must be escaped. */
+/** Characters below this code are control characters, which must be escaped in JSON strings. */
 const firstPrintable = 0x20;
 
 const numberToken = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
@@ -47,7 +47,7 @@ export class JsonScanner {
     return this.#end;
   }
 
-  /** Returns the kind of the next value from its first character. An invalid character yields `number`. */
+  /** Returns the JSON type of the next value based on its first character. An invalid character yields `number`. */
   kind(): JsonKind {
     switch (this.text.charCodeAt(this.#at)) {
       case openBrace:

@@ -10,8 +10,8 @@ import { JsonSyntaxError } from "./json-syntax-error.ts";
 import { isJsonArray, type Json, type JsonObject } from "./json-tree.ts";
 
 /**
- * Creates an object without inherited properties, so that `__proto__` is an ordinary key. V8 stores the result of
- * `Object.create(null)` as a hash table. Trees of these objects need only three quarters of that memory and time.
+ * Creates an object without inherited properties, so that `__proto__` is an ordinary key. This takes about 25% less
+ * memory and time than `Object.create(null)`, whose result V8 stores as a hash table.
  */
 export const newJsonObject = (): Record<string, Json> => Reflect.construct(EmptyObject, []);
 
@@ -36,12 +36,12 @@ export function tryParseJson(text: string): Json | undefined {
 }
 
 /**
- * The parts of a JSON value to parse: `true` for everything, or a selection of object members. For an array, it applies
- * to each element.
+ * Specifies which parts of a JSON value to parse: `true` for everything, or an object that lists the wanted properties.
+ * For an array, it applies to each element.
  */
 export type JsonSelection = true | JsonPropertySelection;
 
-/** The members to parse from a JSON object. */
+/** Lists the properties to parse from a JSON object. All other properties are skipped. */
 export interface JsonPropertySelection {
   /**
    * Selects how much of one JSON property to parse. A function receives the properties parsed so far, and can return
@@ -109,11 +109,14 @@ function read(reading: JsonParseContext, selection: JsonSelection): Json {
 }
 
 /**
- * The minimum document length, in characters, for interning strings. Small documents, such as a single instance, have
- * few duplicates.
+ * Strings are deduplicated (interned) only in JSON documents with at least this many characters, because smaller
+ * documents contain few duplicates.
  */
 const minInputLengthToIntern = 100_000;
-/** The maximum length of an interned string, in characters. It covers addresses and digests, but not file contents. */
+/**
+ * The maximum length of a string to deduplicate (intern), in characters. This is long enough for resource addresses and
+ * hashes, but excludes most file contents.
+ */
 const maxInternedLength = 200;
 
 /**
@@ -138,7 +141,7 @@ function createInterner(text: string): (part: string) => string {
 export interface JsonFormatOptions {
   /** The number of spaces per indentation level. If omitted, the output is a single line. */
   readonly indent?: number;
-  /** Whether to escape `<`, `>` and `&`, as Go's encoder and therefore `jsonencode` do. */
+  /** Whether to escape `<`, `>` and `&`, as OpenTofu's `jsonencode` function does. */
   readonly escapeHtml?: boolean;
 }
 

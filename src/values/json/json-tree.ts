@@ -1,7 +1,8 @@
 /**
- * @module The type of parsed JSON, and accessors for JSON of uncertain shape.
+ * @module Defines the type of parsed JSON and helpers for reading JSON whose structure has not been validated.
  *
- * The accessors never throw. They treat a member of an unexpected type as absent, because newer programs may extend their formats.
+ * The helpers never throw. They treat a property with an unexpected type as missing, because newer versions of a
+ * program may extend its format.
  */
 import { BigFloat } from "../big-float.ts";
 
@@ -45,7 +46,7 @@ export function asArray(json: unknown): readonly unknown[] {
   return Array.isArray(json) ? json : [];
 }
 
-/** Returns a member of an object, which may be `null`, or undefined if there is no such member. */
+/** Returns a property of a JSON object, or undefined if it is missing. A JSON `null` is returned as `null`. */
 export function fieldOf(json: Json | undefined, name: string): Json | undefined {
   return isJsonObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }
@@ -60,12 +61,12 @@ export function textAt(json: Json | undefined, name: string): string | undefined
   return typeof member === "string" ? member : undefined;
 }
 
-/** Returns a numeric member, rounded to the nearest double. */
+/** Returns a numeric property of a JSON object, rounded to the nearest double. */
 export function numberAt(json: Json | undefined, name: string): number | undefined {
   const member = fieldOf(json, name);
   return member instanceof BigFloat ? member.toNumber() : undefined;
 }
 
-/** Returns a member that holds an instance key: a string for `for_each`, or a number for `count`. */
+/** Reads a resource instance key from a JSON property: a string for `for_each`, or a number for `count`. */
 export const keyAt = (json: Json | undefined, name: string): string | number | undefined =>
   textAt(json, name) ?? numberAt(json, name);

@@ -35,7 +35,7 @@ import { isJsonArray, isJsonObject, type Json, type JsonObject } from "./json-tr
 export { jsonText, parseJson } from "./json-text.ts";
 
 /**
- * Encodes a value that conforms to `type` as JSON. Marks are dropped.
+ * Encodes a value that conforms to `type` as JSON. Sensitive and ephemeral marks are dropped.
  *
  * @throws RangeError if the value contains an unknown value or an infinity, which cannot be stored
  */

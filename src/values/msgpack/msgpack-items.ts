@@ -1,6 +1,6 @@
 /**
- * @module Converts between MessagePack bytes and untyped items, using `@msgpack/msgpack`. The library is loaded on
- * first use.
+ * @module Wraps `@msgpack/msgpack` to convert between MessagePack bytes and untyped JavaScript values ("items"). The
+ * library is loaded on first use.
  */
 import type { Decoder, DecoderOptions, ExtData } from "@msgpack/msgpack";
 import { MsgpackError } from "./value-error.ts";
@@ -56,9 +56,10 @@ const decoderOptions: DecoderOptions = {
 /**
  * Creates a decoder for an input of the given length in bytes.
  *
- * The library allocates each array at its declared length, so a hundred bytes of nested headers would exhaust the heap. Its option
- * `maxArrayLength` limits only single arrays. Every element takes at least one byte, so this decoder limits their sum. That needs a
- * private method of the library, and a test fails if an upgrade renames it.
+ * The library preallocates each array at its declared length, so a hundred bytes of nested array headers could exhaust
+ * the heap, and `maxArrayLength` only limits individual arrays. Since every element takes at least one byte, this
+ * decoder caps the total element count at the input length. It patches a private library method to do so, and a test
+ * fails if an upgrade renames that method.
  */
 function createDecoder(inputLength: number): Decoder {
   const decoder = new (loadLibrary().Decoder)(decoderOptions);
@@ -88,10 +89,13 @@ export const encodeIntegerMap = (entries: readonly (readonly [number, MsgpackIte
 export const integerItem = (integer: number | bigint): MsgpackItem =>
   integer >= -(2 ** 31) && integer < 2 ** 32 ? Number(integer) : BigInt(integer);
 
-/** Returns the item for a string. Each lone surrogate becomes U+FFFD, because the library would write it as invalid UTF-8. */
+/**
+ * Prepares a string for encoding by replacing lone surrogates with U+FFFD. The library would otherwise write invalid
+ * UTF-8.
+ */
 export const stringItem = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
-/** Returns an extension item. */
+/** Creates a MessagePack extension value from a type code and a payload. */
 export const extensionItem = (type: number, body: Uint8Array): MsgpackItem =>
   new (loadLibrary().ExtData)(type, body);
 
@@ -113,7 +117,10 @@ export function decodeItem(bytes: Uint8Array): unknown {
 
 type MsgpackItemKind = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
 
-/** Returns the kind of a decoded item. Binary items count as strings, as they do in cty. */
+/**
+ * Returns the MessagePack type of a decoded value. Binary data counts as a string, as it does in OpenTofu's cty
+ * library.
+ */
 export function itemKind(item: unknown): MsgpackItemKind {
   if (item === null) return "nil";
   if (item instanceof Uint8Array) return "string";
@@ -130,7 +137,7 @@ function expectKind<T>(item: unknown, kind: MsgpackItemKind): T {
   return item as T;
 }
 
-// Each of the following functions throws a MsgpackError if the decoded item is of another kind.
+// Each of the following functions throws a MsgpackError if the decoded value has the wrong MessagePack type.
 
 export const asBool = (item: unknown): boolean => expectKind(item, "bool");
 
@@ -141,13 +148,13 @@ export const asArray = (item: unknown): readonly unknown[] => expectKind(item, "
 export const asExtension = (item: unknown): { readonly type: number; readonly data: Uint8Array } =>
   expectKind(item, "extension");
 
-/** Returns a decoded integer item as a number, or as a bigint if a number cannot represent it exactly. */
+/** Returns a decoded integer as a number, or as a bigint if it is too large to represent exactly. */
 export function asInteger(item: unknown): number | bigint {
   const integer = expectKind<number | bigint>(item, "int");
   return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
 }
 
-/** Returns a decoded map item whose keys are integers. */
+/** Returns a decoded MessagePack map with integer keys. Throws if the value is not a map. */
 export const asIntegerMap = (item: unknown): Readonly<Record<number, unknown>> => expectKind(item, "map");
 
 /**

@@ -1,6 +1,6 @@
 /**
- * @module Encodes and decodes unknown values in cty's MessagePack format, as extension items whose body contains the
- * refinements.
+ * @module Encodes and decodes unknown ("known after apply") values as MessagePack extensions, as OpenTofu does. The
+ * payload holds any known constraints (refinements), such as "not null".
  */
 
 import type { Type } from "../type.ts";
@@ -22,10 +22,14 @@ import { MsgpackError } from "./value-error.ts";
 
 const plainExtension = 0;
 const refinedExtension = 12;
-/** The keys of the refinement map. Keys 3 and 4 contain the bounds of a number, which Conn3x ignores. */
+/**
+ * The MessagePack map keys for the constraints on an unknown value. Conn3x ignores keys 3 and 4, which hold numeric
+ * bounds.
+ */
 const refinementKey = { nullness: 1, prefix: 2, minLength: 5, maxLength: 6 };
 /**
- * The maximum length of a string prefix in UTF-8 bytes. cty uses this limit because decoders reject bodies over 1 KiB.
+ * The maximum length, in UTF-8 bytes, of the known prefix of an unknown string. OpenTofu's cty library uses this limit
+ * because decoders reject payloads over 1 KiB.
  */
 const maxPrefixBytes = 256;
 
@@ -57,8 +61,8 @@ function refinementEntries(
 }
 
 /**
- * Truncates a string prefix to the size limit at a character boundary. A shorter prefix is less precise, but still
- * correct.
+ * Truncates the known prefix of an unknown string to the size limit, without splitting a character. A shorter prefix is
+ * less precise but still correct.
  */
 function truncatePrefix(prefix: string): string {
   if (Buffer.byteLength(prefix) <= maxPrefixBytes) return prefix;
@@ -72,7 +76,7 @@ function truncatePrefix(prefix: string): string {
   return kept;
 }
 
-/** Decodes any extension item as an unknown value, and keeps the refinements that Conn3x supports. */
+/** Decodes a MessagePack extension as an unknown value. Supported constraints, such as "not null", are preserved. */
 export function readUnknown(item: unknown, type: Type): Value {
   const { type: extension, data } = asExtension(item);
   if (extension !== refinedExtension || data.length <= 1 || type.kind === "dynamic")

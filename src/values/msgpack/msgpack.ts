@@ -35,7 +35,7 @@ import { MsgpackError, typeMismatchError, withErrorPath } from "./value-error.ts
 /**
  * Encodes a value as MessagePack.
  *
- * @throws MsgpackValueError if the value does not conform to `type` or has marks
+ * @throws MsgpackValueError if the value does not conform to `type` or is marked as sensitive or ephemeral
  */
 export function encodeMsgpack(value: Value, type: Type): Uint8Array {
   return withErrorPath((path) => encodeItem(writeValue(value, type, path)));

@@ -3,14 +3,17 @@ import { formatPath, type Path, type PathStep } from "../path.ts";
 import type { Type } from "../type.ts";
 import type { Value } from "../value.ts";
 
-/** The error for invalid MessagePack or an item of the wrong kind. {@link withErrorPath} adds the path. */
+/**
+ * Thrown for invalid MessagePack data or an unexpected type. {@link withErrorPath} adds the attribute path to the
+ * message.
+ */
 export class MsgpackError extends Error {
   override readonly name = "MsgpackError";
 }
 
 /**
- * The error for a value or its encoding that does not conform to the expected type. The message includes the path, but
- * never the value.
+ * Thrown if a value being encoded or decoded does not match the expected type. The message includes the attribute path,
+ * but never the value.
  */
 export class MsgpackValueError extends Error {
   override readonly name = "MsgpackValueError";

@@ -1,5 +1,6 @@
 /**
- * @module Interprets the declarations in a schema: settings that may be externally managed (rule D4), write-only settings, and derived paths.
+ * @module Helpers that query a resource schema for write-only settings, settings whose drift can be ignored (rule D4),
+ * and file paths that are built from settings.
  */
 
 import { memoize } from "../memoize.ts";
@@ -29,8 +30,8 @@ export function explainIgnoreRestriction(schema: BlockSchema, name: string): str
 export interface WriteOnlySetting {
   readonly name: string;
   /**
-   * The name of the computed boolean attribute that reports whether the host still has the written value. It is null if
-   * no value was written.
+   * The name of the computed boolean attribute that reports whether the host still has the write-only value. That
+   * attribute is null if nothing was written.
    */
   readonly intact: string;
 }
@@ -51,7 +52,7 @@ export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
   return objectValue(fields);
 }
 
-/** Returns the names of the settings that occur in the pattern of a {@link DerivedPath}. */
+/** Returns the setting names in a path pattern, such as `name` in `/etc/sudoers.d/{name}`. */
 export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">): readonly string[] =>
   [...pattern.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!);
 
@@ -75,5 +76,5 @@ export function fillPath<T>(
   return pieces.includes(undefined) ? undefined : (pieces.filter((piece) => piece !== "") as (string | T)[]);
 }
 
-/** The suffix for a path in the `managed` list which indicates that a step manages everything below that path. */
+/** Appended to a path to indicate that a step manages everything below that directory, as in `/srv/app/**`. */
 export const subtreeSuffix = "/**";

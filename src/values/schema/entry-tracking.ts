@@ -1,21 +1,19 @@
 /**
- * @module Supports resources that manage several independent entries (members), such as the SSH keys of an
- * `authorized_key` step.
+ * @module Supports resources that manage several independent entries, such as the SSH keys in an `authorized_key` step.
  */
 import type { PlainObject } from "../plain-data.ts";
 
 /**
- * Callbacks that let Conn3x track each entry (member) of a resource separately, such as each SSH key of an
- * `authorized_key` step.
+ * Callbacks that let Conn3x track a resource's entries individually, such as each SSH key in an `authorized_key` step.
  *
- * Entries that another instance declares are omitted from the prior object that `operate` and `remove` receive, so they
- * are not deleted. For `remove`, entries that existed before Conn3x managed them are also omitted, unless `on_remove`
- * is `delete`.
+ * An update or destroy must not delete entries that another resource instance declares, so these are left out of the
+ * prior state that the `operate` and `remove` callbacks receive. On destroy, entries that existed before Conn3x managed
+ * them are also left out, unless `on_remove` is `delete`.
  *
  * Entry names are stored in the state. They must be unique per host and resource type, and must be derived from the
- * settings in `id.from`.
+ * settings that identify the resource (`id.from`).
  *
- * @template F the facts about the object
+ * @template F the facts that were read from the host
  */
 export interface EntryTrackingHooks<F> {
   /** Returns the names of the entries, such as SSH keys, that the resource's settings declare. */
@@ -28,8 +26,8 @@ export interface EntryTrackingHooks<F> {
   /** Returns a copy of the resource's settings that contains only the entries for which `keeps` returns true. */
   readonly filter: (object: PlainObject, keeps: (member: string) => boolean) => PlainObject;
   /**
-   * Adjusts the host facts that `operate` and `remove` receive, to protect entries that other instances declare. Define
-   * it if the resource type also deletes entries that it finds in the facts rather than in the state.
+   * Adjusts the host facts before an update or destroy, so that entries (such as SSH keys) declared by other resource
+   * instances are not deleted. Define this if the resource type deletes entries based on the facts, not just the state.
    *
    * @param isDeclared returns whether another instance declares an entry
    * @param stored the stored object, including the entries that other instances declare

@@ -1,5 +1,5 @@
 /**
- * @module The types and functions that resource kinds and the provider use to declare their settings.
+ * @module Types and functions for declaring the schemas of resource types and the provider.
  *
  * ```ts
  * const file = resourceSchema("A regular file", {
@@ -26,8 +26,8 @@ import {
 import { nullValue, type Value } from "../value.ts";
 
 /**
- * Filters a message fragment that quotes a setting's value. It returns the fragment, or an empty string if the value
- * may be sensitive. A provider cannot determine which values the engine treats as sensitive.
+ * Takes the part of an error message that quotes a setting's value, and returns it unchanged or, if the value may be
+ * sensitive, as an empty string. This is needed because OpenTofu does not tell providers which values are sensitive.
  */
 export type Show = (words: string) => string;
 /** A {@link Show} function that includes values in messages. */
@@ -60,8 +60,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly volatile?: boolean;
   /**
-   * Whether a computed attribute merely records the identity of the object on the host. If a refresh finds a different
-   * value, it stores the new value without reporting drift.
+   * Whether this computed attribute only records which object was found on the host. If a refresh reads a different
+   * value, it updates the state without reporting drift.
    */
   readonly recorded?: boolean;
   /**
@@ -70,13 +70,13 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly follows?: readonly string[];
   /**
-   * The settings whose values a computed attribute could reveal. The attribute is sensitive if any of them is. Unlike
-   * `follows`, this does not affect drift.
+   * The settings whose values this computed attribute could reveal. If any of them is sensitive, so is the attribute.
+   * Unlike the `follows` option, this does not affect drift detection.
    */
   readonly reveals?: readonly string[];
   /**
-   * Whether the setting affects the host (default: true). If false, editing the setting leaves the resource's
-   * `revision` attribute unchanged (rule C3).
+   * Whether the setting affects the host (default: true). If false, editing it does not change the resource's
+   * `revision` attribute, so handlers are not triggered (rule C3).
    */
   readonly hostEffect?: boolean;
   /**
@@ -85,8 +85,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly writeOnly?: string;
   /**
-   * For a write-only setting that has a regular, stored alternative: the name of the computed attribute that holds the
-   * content's SHA-256 when that alternative is used.
+   * Used if content can be supplied through either this write-only setting or a regular setting. Names the computed
+   * attribute that holds the content's SHA-256 when the regular setting is used.
    */
   readonly twin?: string;
   /**
@@ -97,8 +97,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
   /** The name of a group of mutually exclusive attributes and blocks. At most one member of the group may be set. */
   readonly oneOf?: string;
   /**
-   * The allowed values of a string, which are used to generate types. {@link oneOf} sets this option together with
-   * `check`.
+   * The allowed values of a string attribute, which are used to generate TypeScript types. The {@link oneOf} helper
+   * sets this and adds the matching validation.
    */
   readonly choices?: readonly string[];
   /**
@@ -114,30 +114,33 @@ export interface AttributeOptions<P extends Plain = Plain> {
   /** Checks whether two different known values have the same effect on the host, such as `"644"` and `"0644"`. */
   readonly equivalent?: (a: P, b: P) => boolean;
   /**
-   * The value that applies if the setting is omitted. Switching between omitting the setting and setting this value
-   * does not change the host.
+   * The value to use if the setting is omitted. Explicitly setting this value is equivalent to omitting it, and does
+   * not cause a change on the host.
    */
   readonly default?: P;
   /**
-   * Whether apply receives the host's current value for this setting if drift on it is ignored. By default, it receives
-   * null or `ignored`. Set this if the resource type always rewrites all settings at once.
+   * Whether to use the host's current value during apply if this setting is listed in `drift.ignore`. Enable this for
+   * resource types that always rewrite all settings at once. Otherwise, the setting is passed as null or `ignored`.
    */
   readonly inheritsHostValue?: boolean;
   /**
-   * Whether to pass this setting as null in the prior state if its value was only read from the host and not
-   * configured. For example, this distinguishes a configured package hold from one set outside Conn3x.
+   * If true, the resource type sees this setting as null in the prior state unless the user configured it. For example,
+   * this distinguishes a package hold that Conn3x set from a hold that was set manually on the host.
    */
   readonly explicitOnly?: boolean;
   /**
-   * Whether the setting only permits an operation and does not describe the host. The resource type always receives its
-   * currently configured value, even if editing it planned no change.
+   * Whether the setting only grants permission for an operation instead of describing the desired state. The resource
+   * type always receives the value from the current configuration, even if changing it resulted in an empty plan.
    */
   readonly permissionOnly?: boolean;
-  /** Whether the setting names a file on the controller, which Conn3x reads and hashes for the plan. */
+  /**
+   * Whether the setting is the path of a local file on the machine that runs Conn3x. The file is read and hashed at
+   * plan time.
+   */
   readonly localFile?: boolean;
   /**
-   * Checks whether a configured value matches the exact value on the host. For example, `"1.*"` matches the installed
-   * version 1.0, and a UID matches the user who has it. Kinds report exact values with `exact`.
+   * Checks whether a configured value matches the exact value found on the host. For example, `"1.*"` matches the
+   * installed version 1.0, and a UID matches the corresponding user name.
    */
   readonly fits?: (value: P, exact: string) => boolean;
 }
@@ -145,11 +148,11 @@ export interface AttributeOptions<P extends Plain = Plain> {
 /** Describes the file system object that a step expects at a path. Conn3x uses it to detect conflicts between steps. */
 export interface Occupant<N extends string = string> {
   /**
-   * The type of the object. `nothing` means that the path may be missing or have any type, and `absent` means that it
-   * must not exist.
+   * The file type that the step expects at the path. `nothing` means that there is no requirement, and `absent` means
+   * that the path must not exist.
    */
   readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
-  /** Whether the path may be a symbolic link to the object. */
+  /** Whether the path may be a symbolic link to the expected file or directory. */
   readonly followsLinks: boolean;
   /**
    * Whether the step creates files in this directory that are not listed in its settings. They are preserved when
@@ -158,11 +161,13 @@ export interface Occupant<N extends string = string> {
   readonly fills?: boolean;
   /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
   readonly whole?: { readonly text?: Uint8Array };
-  /** For a step that edits part of a file, checks whether the step would change the given content. */
+  /**
+   * Defined for steps that edit part of a file. Returns whether the step would change a file with the given content.
+   */
   readonly edits?: (content: Uint8Array) => boolean;
   /**
-   * For a step that only changes metadata, the names of the settings (such as `mode`) that must agree with the step
-   * that creates the path.
+   * Defined for steps that only change a file's metadata. Lists the settings, such as `mode`, that must not conflict
+   * with the step that creates the file.
    */
   readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
@@ -182,16 +187,18 @@ export type SettingReader<N extends string = string> = (name: N) => Plain | unde
  */
 export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant<N> | undefined;
 
-/** A path on the host that is derived from an object's settings instead of being configured directly. */
+/** A path on the host that is built from a resource's settings, such as `/etc/sudoers.d/{name}`. */
 export interface DerivedPath<N extends string = string> {
   /**
-   * An absolute path with setting names in braces, such as `/etc/sudoers.d/{name}`. An unset setting is replaced by its
-   * `default`. If it has no default, the object does not use this path.
+   * An absolute path with setting names in braces, such as `/etc/sudoers.d/{name}`. An omitted setting is replaced by
+   * its default. Without a default, the resource does not use this path.
    */
   readonly pattern: string;
-  /** The name of a setting that overrides the location. If that setting is set, the object does not use this path. */
+  /**
+   * The name of a setting that specifies a custom location. If it is configured, the resource does not use this path.
+   */
   readonly unless?: N;
-  /** Describes the object at this path. */
+  /** Describes the file, directory or link that the resource expects at this path. */
   readonly occupies: Occupies<N>;
 }
 
@@ -212,15 +219,15 @@ export interface BlockSchema {
   readonly oneOf?: string;
   readonly attributes: Readonly<Record<string, AttributeSchema>>;
   readonly blocks: Readonly<Record<string, BlockSchema>>;
-  /** Whether the block's settings affect objects on the host. The default is true. */
+  /** Whether changing the block's settings affects the host. Defaults to true. */
   readonly hostEffect?: boolean;
 }
 
 /** The schema of a resource type. */
 export interface ResourceSchema extends BlockSchema {
   /**
-   * Additional host paths that the resource manages but that no setting contains directly, such as
-   * `/etc/sudoers.d/{name}`. They are protected from directory purges and checked for conflicts.
+   * Host paths that the resource manages implicitly, such as `/etc/sudoers.d/{name}`. Conn3x checks them for conflicts
+   * with other steps and keeps them when it purges unmanaged files from a directory.
    */
   readonly paths?: readonly DerivedPath[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
@@ -264,7 +271,7 @@ type ReferencedSettingNames<O> =
         ? N
         : never);
 
-/** The options that affect the TypeScript type of the attribute in a kind's callbacks. */
+/** The attribute options that affect which TypeScript type a resource type's callbacks see for the attribute. */
 type TypeAffectingOptions =
   | "required"
   | "computed"
@@ -274,19 +281,25 @@ type TypeAffectingOptions =
   | "inheritsHostValue";
 
 /**
- * An {@link Attribute} whose type preserves the literal flag values in its options `O` and the names of the settings
- * that they refer to.
+ * An {@link Attribute} whose TypeScript type retains details from the options `O`: flags such as `required: true`, and
+ * the names of any other settings that are referenced.
  */
 export type DeclaredAttribute<T, O> = Attribute<T> &
   Pick<O, TypeAffectingOptions & keyof O> &
   References<ReferencedSettingNames<O>>;
 
-/** Rejects unknown options, which TypeScript would accept in an argument whose type it infers. */
+/**
+ * Makes a misspelled option a compile error. TypeScript does not check for excess properties when it infers an
+ * argument's type.
+ */
 type RejectUnknownOptions<O> = {
   readonly [K in Exclude<keyof O, keyof AttributeOptions>]: `${K & string} is not an option`;
 };
 
-/** Returns a function that declares attributes of one type. `P` is the type that `check` and `equivalent` receive. */
+/**
+ * Creates a helper, such as `string(...)`, that declares attributes of one type. `P` is the value type that the
+ * attribute's `check` and `equivalent` callbacks receive.
+ */
 const createAttributeFactory =
   <P extends Plain, T = P>(type: Type) =>
   <const O extends AttributeOptions<P>>(
@@ -300,7 +313,7 @@ export const string = createAttributeFactory<string>(stringType);
 export const number = createAttributeFactory<number>(numberType);
 /** Declares a boolean attribute. */
 export const bool = createAttributeFactory<boolean>(boolType);
-/** Declares an attribute of any type. For example, `triggers` may hold strings and maps side by side. */
+/** Declares an attribute that accepts any type, such as `triggers`, which can mix strings and maps. */
 export const dynamic = createAttributeFactory<Plain>(dynamicType);
 /** Declares a list of strings. Validation rejects null elements. */
 export const stringList = createAttributeFactory<readonly string[]>(listOf(stringType));
@@ -312,7 +325,7 @@ export const stringMap = createAttributeFactory<
   Readonly<Record<string, string | null>>
 >(mapOf(stringType));
 
-/** Declares an attribute of a composite type, such as an object of facts. */
+/** Declares an attribute with a composite type, such as an object that holds host facts. */
 export const ofType = <const O extends AttributeOptions>(
   type: Type,
   options: O & RejectUnknownOptions<O>,
@@ -368,6 +381,9 @@ export const absentBlock = (block: BlockSchema): Value =>
 export const isConfigurable = (schema: AttributeSchema): boolean =>
   (schema.required ?? false) || (schema.optional ?? false);
 
-/** Checks whether any attribute of a schema is read from the host. For example, this is false for a command. */
+/**
+ * Checks whether a refresh reads any of the schema's attributes from the host. For example, this is false for a
+ * `command` step.
+ */
 export const isObservable = ({ attributes }: BlockSchema): boolean =>
   Object.values(attributes).some(({ observed }) => observed);

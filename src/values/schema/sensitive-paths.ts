@@ -14,8 +14,8 @@ import type { BlockSchema } from "./schema.ts";
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
 /**
- * Returns the paths that are sensitive in every object of a schema. Paths inside repeated blocks are excluded, because
- * they depend on the object.
+ * Returns the paths of the attributes that a schema declares sensitive. Repeated blocks are skipped, because their
+ * paths depend on how many blocks a resource has.
  */
 export function schemaMarks(schema: BlockSchema, at: Path = []): readonly MarkedPath[] {
   const own = Object.entries(schema.attributes)
@@ -80,8 +80,9 @@ const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribu
 });
 
 /**
- * Adds sensitive marks for the attributes that are derived from marked settings. Use the result for output and
- * references only. These marks must not be stored in the state, because OpenTofu would treat them as a change.
+ * Marks computed attributes as sensitive if they are derived from a sensitive setting, such as the hash of a secret.
+ * Use the result only for display and references. If these marks were stored in the state, OpenTofu would report a
+ * change.
  */
 export function withDerivedMarks(schema: BlockSchema, marks: readonly MarkedPath[]): readonly MarkedPath[] {
   if (marks.length === 0) return marks;

@@ -1,10 +1,9 @@
 /**
- * @module Records the sensitive strings that this process has evaluated.
+ * @module Records the sensitive strings that this process has evaluated, so that they can be masked in output.
  *
- * A mark covers a whole string: `"connect --token=${var.token}"` is sensitive, but the mark does not identify the token in
- * it. A program may print the token alone, so the evaluator registers it here. The registry is only searched for the parts of
- * given settings, so an entry has no effect on a run whose settings do not contain it. Entries stay until the process
- * ends, also in a program that starts several runs through the API.
+ * OpenTofu marks all of `"connect --token=${var.token}"` as sensitive, but a program may print just the token, so the
+ * evaluator registers the token here. Lookups return only secrets that occur in the given settings, so unrelated runs
+ * are not affected. Secrets stay registered until the process exits, even across several runs started through the API.
  */
 
 import { BigFloat } from "../big-float.ts";
@@ -13,14 +12,14 @@ import type { Value } from "../value.ts";
 import { StringSearchTrie } from "./string-search-trie.ts";
 
 /**
- * The length limits of a secret, in characters. Shorter strings cannot be masked, and longer strings are files, which
- * are masked line by line.
+ * The minimum and maximum length of a secret, in characters. Shorter strings are not masked. Longer strings are assumed
+ * to be file contents, which are masked line by line.
  */
 const length = { min: 4, max: 16 * 1024 };
 
 /**
- * Up to this many secrets are searched for one by one, which is faster than using the index, especially in large file
- * contents.
+ * With this many secrets or fewer, searching for each one directly is faster than using the trie index, especially in
+ * large files.
  */
 const maxUnindexed = 50;
 
@@ -60,11 +59,11 @@ export function findRegisteredSecrets(strings: readonly string[]): readonly stri
   return [...found];
 }
 
-/** Returns a setting for a message, or a placeholder if the setting contains a registered secret. */
+/** Returns a setting's value for use in a message, or "(sensitive value)" if it contains a known secret. */
 export const maskIfSecret = (setting: string): string =>
   findRegisteredSecrets([setting]).length > 0 ? "(sensitive value)" : setting;
 
-/** Empties the registry, for test files that share a process. */
+/** Forgets all registered secrets, so that test files in the same process do not affect each other. */
 export function clearSecretRegistry(): void {
   registered.clear();
   index = new StringSearchTrie(length.min);

@@ -1,6 +1,6 @@
 /**
- * @module Finds the strings of a set in a text, in a time that does not depend on the size of the set. The index is a trie whose
- * keys double in length at each level, so it also stays small for strings of several megabytes.
+ * @module Searches text for many strings at once. The search time does not depend on the number of strings. The index
+ * is a trie whose keys double in length at each level, so it stays small even for multi-megabyte strings.
  */
 
 /** A trie node for the strings that share a prefix. */
@@ -10,11 +10,11 @@ interface TrieNode {
    * stored in its children.
    */
   readonly byLength: Map<number, Set<string>>;
-  /** The nodes for longer strings, keyed by a prefix of twice the length. */
+  /** The child nodes, which hold longer strings. Their keys are prefixes twice as long as this node's prefix. */
   readonly children: Map<string, TrieNode>;
 }
 
-/** A set of strings that can be searched for at any position of a text. */
+/** An index of strings that can quickly find which of them occur at a given position in some text. */
 export class StringSearchTrie {
   readonly #roots = new Map<string, TrieNode>();
   readonly #minLength: number;
