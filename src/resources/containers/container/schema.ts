@@ -240,7 +240,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "networks",
         "conflicting-networks",
         "Conflicting networks",
-        'A network mode such as "host" or "none" cannot be combined with other networks. Make the mode the only element of networks, or remove it.',
+        'The setting "networks" combines a network mode with other networks, which is not possible. Make the mode the only element of the list, or remove it.',
       ),
     ];
   if (quadlet !== true) return [];

@@ -113,7 +113,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
     ];
   if (typeof config.secret_want === "string" && config.compare === "json_subset") {
     const detail =
-      'compare = "json_subset" cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and list the other keys in ignore.';
+      'A subset comparison cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and list the other keys in ignore.';
     return [errorAt("compare", "partial-secret-comparison", "Unsupported comparison for a secret", detail)];
   }
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");

@@ -28,7 +28,7 @@ function checkOption(option: string): string | undefined {
   if (/^(?:pass|password2?|secret)=./.test(option))
     return "must not contain a password, because every user can read /etc/fstab. Store the password in a file, and use credentials= or secretfile=";
   return /^(?:remount|move)$/.test(option)
-    ? 'must not be an action such as "remount" or "move". Conn3x remounts the file system automatically when needed'
+    ? "must be a mount option, not an action of the mount command. Conn3x remounts the file system automatically when needed"
     : undefined;
 }
 

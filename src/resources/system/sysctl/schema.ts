@@ -33,7 +33,7 @@ export const sysctlSettings = {
     description: "The value of the parameter. Consecutive whitespace characters count as a single separator.",
     check: (value, show) =>
       /^(?:true|false)$/.test(value)
-        ? "must be 1 or 0, because the kernel does not accept true or false"
+        ? "must be 1 or 0, because the kernel does not accept boolean keywords"
         : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
           matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
     equivalent: (a, b) => normalizeValue(a) === normalizeValue(b),
