@@ -190,7 +190,7 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
     cwd: site.directory,
     env: environment,
     watch: (stdout) => {
-      if (isKilled || !stdout.includes("web__slow")) return undefined;
+      if (isKilled || !stdout.includes("web / slow on")) return undefined;
       isKilled = true;
       return "SIGKILL";
     },

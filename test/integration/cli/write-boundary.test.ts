@@ -112,7 +112,9 @@ test.each(attacks)("does not write outside the checkout through %s", async (_, c
   const { output } = await run(command.split(" "));
   expect(protectedFiles()).toEqual(before);
   expect(output).not.toContain("hunter2");
-  expect(output).toMatch(/outside the configuration directory|symbolic link in the checkout|is in \.git/);
+  expect(output).toMatch(
+    /outside the configuration directory|symbolic link that points outside the checkout|is in \.git/,
+  );
 });
 
 test("refuses to record a host key in the default known_hosts file", async () => {
