@@ -28,7 +28,7 @@ import {
 } from "./typed-settings.ts";
 
 /**
- * Thrown if the definition of a kind is invalid. The message contains only names from the definition, so it is safe to
+ * Thrown if a resource type is defined incorrectly. The message never contains configuration values, so it is safe to
  * display.
  */
 export class KindDefinitionError extends TypeError {
@@ -86,8 +86,8 @@ export class HookRequestBuilder<S extends SettingDeclarations> {
  * hooks that are not defined.
  */
 export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T {
-  // This runs for every kind at startup, before V8 has optimised it. A loop is several times faster than
-  // `Object.entries` then.
+  // This runs for every resource type at startup, before V8 has optimised the code. At that point, a plain loop is
+  // several times faster than `Object.entries`.
   const defined: Partial<T> = {};
   for (const name in members) if (members[name] !== undefined) defined[name] = members[name];
   return defined as T;
@@ -158,10 +158,10 @@ function displayMember<S extends SettingDeclarations>(
 }
 
 /**
- * Builds the `id` member of a kind from its `occupies.id` hooks.
+ * Builds the functions that compute a resource's ID from the `occupies.id` hooks in its definition.
  *
- * @throws KindDefinitionError if the id omits a required identity setting. The type `Planned` relies on such settings
- *   being known.
+ * @throws KindDefinitionError if the ID omits a required setting that identifies the resource. The `Planned` type
+ *   assumes that such settings are known during planning.
  */
 export function buildIdentifier<S extends SettingDeclarations, F>(
   kindName: string,

@@ -20,9 +20,8 @@ type ComparableSettings<S> = NoInfer<Partial<Planned<S>> | Partial<Desired<S>>>;
 type UntypedSettingValues = Readonly<Record<string, Plain | Ignored | undefined>>;
 
 /**
- * Returns the names of the settings whose value on the host is not equivalent to the configured value. A null setting
- * differs from any non-null value on the host. Ignored settings, and settings that are missing from `found`, never
- * differ.
+ * Returns the names of the settings whose value on the host differs from the configured value. A null setting differs
+ * from any non-null value on the host. Settings that are ignored or missing from `found` are skipped.
  */
 export function findDifferingSettings<S extends SettingDeclarations>(
   declarations: S,
@@ -59,8 +58,9 @@ export function findUnmetSettings<S extends SettingDeclarations>(
 }
 
 /**
- * Builds the refreshed values for a resource type that ignores unset settings. The host's value is reported for each
- * configured setting that has drifted, and for each computed or required setting that has no value yet.
+ * Returns the values to store after a refresh, for a resource type that does not manage unset settings. The result
+ * contains the host's value for each setting that has drifted, and for each computed or required setting that is still
+ * null.
  */
 export function observedValues<S extends SettingDeclarations>(
   declarations: S,
@@ -76,8 +76,8 @@ export function observedValues<S extends SettingDeclarations>(
 }
 
 /**
- * Builds the result of `read.values` for settings that the host stores in several places, such as a file and the
- * running kernel. Each setting takes its value from the first source that differs from the configuration.
+ * Returns the drifted values of settings that the host stores in several places, such as a configuration file and the
+ * running kernel. For each setting, the first source that differs from the desired value is reported.
  */
 export const driftedValues = <S extends SettingDeclarations>(
   declarations: S,

@@ -23,7 +23,7 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
   /** An HCL example for the reference documentation. */
   readonly example: string;
   readonly schema: ResourceSchema;
-  /** Validates rules that the schema cannot express. It must accept unknown values. */
+  /** Performs validation that the schema cannot express. The configuration may still contain unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   readonly facts: FactQuery<F, S>;
   /**
@@ -39,7 +39,7 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
   readonly result: (config: PlainObject, facts: F, responses: readonly CommandResponse[]) => PlainObject;
 }
 
-/** The request that the hooks of a data source receive. */
+/** The argument that is passed to a data source's `run` and `result` functions. */
 export interface DataSourceHookRequest<S, F> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   readonly facts: F;
@@ -88,7 +88,7 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
     result: (config, facts, responses) =>
       withoutUndefined<S>(result({ ...request(config, facts), responses })),
   });
-  // Erasing the facts type is safe, because the provider only passes the facts from one hook to the next without
-  // inspecting them.
+  // The cast is safe because the provider never inspects the data that was read from the host. It only passes that data
+  // from one hook to the next.
   return source as unknown as DataSource;
 }

@@ -19,15 +19,15 @@ import type { SettingDeclarations, SettingName, Settings } from "./typed-setting
 export interface RunRequest<S> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   /**
-   * Set if a step has just started the service and nothing on the host has changed since, so that a restart may be
-   * skipped.
+   * Set if a step has just started the service and the host has not changed since then. In that case, the handler can
+   * skip the restart.
    */
   readonly started: ServiceStart | undefined;
 }
 
 /**
- * The definition of an action kind, which runs operations when its triggers change and has no object to read on the
- * host (rules C9, C10).
+ * Defines a handler type, such as a service restart. A handler runs when its triggers change and has no state to
+ * refresh from the host (rules C9, C10).
  */
 export interface ActionDefinition<S> extends CommonDefinition<S> {
   /** The settings that the computed `id` is built from, and the function that formats it. */
@@ -36,11 +36,14 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
     readonly format: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string;
   };
   readonly plan: {
-    /** Decides when the action runs again. `runAgainOnTriggers` implements the usual rule. */
+    /**
+     * Adjusts the plan to control when the handler runs again. Most handlers use `runAgainOnTriggers`, which reruns
+     * them when a trigger changes.
+     */
     readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
     /**
-     * Returns the planned action for an existing instance, like `plan.decide` of a step. A replacement runs the
-     * operations again.
+     * Chooses the planned change, such as update or replace, for a handler that is already in the state. Replacing a
+     * handler runs it again.
      */
     readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
     /**
@@ -49,7 +52,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
      */
     readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostCheck | undefined;
   };
-  /** Returns the operations of the action. */
+  /** Returns the operations to run on the host when the handler is triggered. */
   readonly run: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
   /**
    * Splits the operations of {@link run} into those that make the change and those that only monitor the result. The
@@ -59,16 +62,14 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
     request: RunRequest<NoInfer<S>>,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
   /**
-   * Returns the service that the action restarts or reloads. Define it if that is the action's only effect, so that
-   * redundant runs can be skipped.
+   * Returns the service that the handler restarts or reloads, so that redundant restarts can be skipped. Define it only
+   * if the handler has no other effect.
    */
   readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
-/**
- * Defines a kind for handlers. Its resource type is `conn3x_NAME_action`.
- */
+/** Defines a handler type, such as a service restart. Its resource type is named `conn3x_NAME_action`. */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
   const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
   const requests = new HookRequestBuilder<S>(settings);

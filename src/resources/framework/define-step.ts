@@ -67,8 +67,8 @@ export function defineStep<
     explicitOnly: requests.settings.flagged("explicitOnly"),
     permissionOnly: requests.settings.flagged("permissionOnly"),
   });
-  // Erasing the facts type is safe, because the provider only passes the facts from one hook to the next without
-  // inspecting them.
+  // The cast is safe because the provider never inspects the data that was read from the host. It only passes that data
+  // from one hook to the next.
   return kind as unknown as StepKind<unknown, Plain>;
 }
 
@@ -217,8 +217,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 }
 
 /**
- * Wraps the definition's hooks as `planCheck`, `operate` and `remove`. If the host could not be read, each wrapper
- * reports an error without calling its hook.
+ * Builds the functions that the provider calls to check a plan, apply a change and destroy a resource. If the host
+ * could not be read, they report the failure instead of calling the resource type's hooks.
  */
 function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   definition: StepDefinition<S, F, Q, A>,
@@ -270,7 +270,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     });
 
   return {
-    // Leaving `planCheck` undefined saves a read of the host when an update is planned.
+    // If the resource type has nothing to check, leave `planCheck` undefined so that planning an update does not query
+    // the host again.
     planCheck:
       plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
     operate: (object, found, stored, changing, removals) =>

@@ -1,6 +1,6 @@
 /**
- * @module Produces readable descriptions of drift for attributes whose values explain little, such as a digest or an
- * `in_sync` flag. Plans, drift reports and verification errors show these descriptions instead of the raw values.
+ * @module Describes drift in plain sentences when an attribute's raw value, such as a hash or an `in_sync` flag, would
+ * not help the user. The sentences appear in plans, drift reports and verification errors.
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -11,18 +11,24 @@ export interface Difference {
   /** A complete sentence that describes the host's state, such as `The file has an extra key: ...` */
   readonly text: string;
   /**
-   * A complete sentence that describes the fix, such as `It will be removed.` If unset, the plan shows its usual lines
+   * A complete sentence that describes the fix, such as `It will be removed.` If unset, the plan shows the normal diff
    * instead.
    */
   readonly remedy?: string;
-  /** The line from `plan.sideEffects` that reports the same difference, so that the plan does not print it twice. */
+  /**
+   * The text of a side effect that describes the same difference. The plan uses it to avoid reporting the difference
+   * twice.
+   */
   readonly sideEffect?: string;
 }
 
 /** Drift descriptions, keyed by the attribute that they explain, such as `in_sync`. */
 export type Differences = Readonly<Record<string, readonly Difference[]>>;
 
-/** The untyped form of the hooks in `read.differences`. */
+/**
+ * Functions that describe drift in plain sentences, keyed by attribute name. This is the untyped form of
+ * `read.differences`.
+ */
 export type DifferenceHooks<F = unknown> = Readonly<
   Record<
     string,
@@ -41,7 +47,7 @@ const maxExcerptLength = 200;
 const truncate = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, "")}...`;
 
-/** Returns text from a host, shortened, with line breaks and other control characters escaped. */
+/** Prepares text from a host for display by truncating it and escaping line breaks and other control characters. */
 export function excerpt(text: string): string {
   const short = truncate(text, maxExcerptLength);
   return /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(short) ? quoted(short) : short;
@@ -89,8 +95,8 @@ export function describeEach(
 }
 
 /**
- * Returns the display name of an attribute. An attribute that tracks a write-only setting is shown under that setting's
- * name, and a file's text or hash is shown as `content`.
+ * Returns the name to display for an attribute. An attribute that detects drift in a write-only setting is shown under
+ * that setting's name. The computed `rendered` and `sha256` attributes are shown as `content`.
  */
 export function displayName(schema: ResourceSchema | undefined, name: string): string {
   const attributes = schema?.attributes ?? {};

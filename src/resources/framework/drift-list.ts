@@ -1,5 +1,6 @@
 /**
- * @module Computed attributes that list the drift inside an object, such as the changed files of an archive.
+ * @module Helpers for computed attributes that list the drifted parts of a resource, such as the modified files of an
+ * extracted archive.
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { stringList } from "../../values/schema/schema.ts";
@@ -7,15 +8,17 @@ import { knownStrings } from "./plain-settings.ts";
 import type { PlanDetail } from "./plan-display.ts";
 
 /**
- * Declares a computed attribute that lists the drifted parts of an object. Its desired value is the empty list. The
- * settings in `follows` should be declared with `inheritsHostValue`.
+ * Declares a computed attribute that lists the drifted parts of a resource, such as modified files. The list is empty
+ * when the host is up to date.
+ *
+ * @param follows the settings that the list depends on. Declare them with `inheritsHostValue`.
  */
 export const driftList = <N extends string>(follows: readonly N[], description: string) =>
   stringList({ computed: true, observed: true, follows, description });
 
 /**
- * Returns one plan line for each {@link driftList} entry that the apply will revert. If a list is sensitive, its
- * argument is a placeholder string.
+ * Returns one line of plan output for each drifted item, such as a modified file, that the apply will revert. A
+ * sensitive list is passed as a placeholder string.
  */
 export const listRevertedDrift = (
   before: DisplayedDriftList,
@@ -25,7 +28,7 @@ export const listRevertedDrift = (
 
 type DisplayedDriftList = readonly string[] | string | null | undefined;
 
-/** The maximum number of entries in a {@link driftList} that are stored and displayed. */
+/** The maximum number of drifted items, such as modified files, that are stored in the state and shown in a plan. */
 const maxListedNames = 15;
 
 /** Truncates a list of names for a {@link driftList}, and appends the number of omitted names. */
@@ -35,7 +38,8 @@ export const truncateDriftList = (names: readonly string[]): string[] =>
     : [...names.slice(0, maxListedNames), `(and ${names.length - maxListedNames} more)`];
 
 /**
- * Checks whether the object is being created or any of the named settings changes to a value that is not equivalent.
+ * Returns true if the resource is being created or any of the named settings is changing. Rewriting a value in an
+ * equivalent form does not count as a change.
  */
 export const hasAnyChange = <S>(
   diff: ResourceDiff<S>,

@@ -33,17 +33,17 @@ export const unreadable = (why: string, cause?: FailureCause): ReadResult<never>
   ...(cause && { cause }),
 });
 
-/** Adds the canonical names that the host reported to a read result. */
+/** Attaches canonical names to a read result, such as `/run/x` for the queried path `/var/run/x`. */
 export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | undefined): ReadResult<F> =>
   realNames === undefined ? found : { ...found, realNames };
 
 /**
- * Reads all objects of a kind on a host with a single script, and parses the script's output. Each object is identified
- * by a subject, such as its path or name. Objects with equal subjects share one result.
+ * Reads all resources of one type from a host with a single script, and parses the output. Each resource is identified
+ * by a lookup key, such as its path or name. Resources with the same key share one result.
  *
- * @template F the facts about one object
- * @template S the subject
- * @template O the settings that the subject is derived from, usually `Planned<…>`
+ * @template F the data that is read for one resource
+ * @template S the lookup key
+ * @template O the settings that the key is derived from, usually `Planned<…>`
  */
 export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
   /** Returns the lookup key for an object, such as its path or name. */
@@ -59,13 +59,13 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
   /**
    * Parses the output of the script.
    *
-   * @returns one result per subject, in order
+   * @returns one result for each requested path or name, in the same order
    * @throws ResponseError if the output does not have the expected format
    */
   readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly ReadResult<F>[];
   /**
-   * Expresses the read in terms of queries that other resource types also use, so that a single process can read the
-   * files of all of them, for example. Reads immediately before a change still use `buildScript` and `parse`.
+   * Splits the read into lookups that can be batched with other resource types. For example, one process can then read
+   * the files for several types. The read immediately before a change still uses `buildScript` and `parse`.
    */
   readonly split?: (subject: S) => CompositeFactQuery<F>;
   /**
@@ -77,8 +77,8 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
   readonly hidesResponse?: true;
   /**
    * Define this if the script runs user-supplied code. The script then runs on a dedicated SSH channel with the host's
-   * environment, and neither it nor its output is logged. After `timeout` seconds, the objects are retried one at a
-   * time.
+   * environment, and the script and its output are not logged. If it takes longer than `timeout` seconds, each resource
+   * is retried separately.
    */
   readonly ownChannel?: (subjects: readonly S[]) => { readonly timeout: number };
 }
@@ -96,7 +96,8 @@ export interface SharedQueryLookup<F> {
 }
 
 /**
- * Describes how to read one object through shared queries. It lists the lookups to perform and combines their results.
+ * Describes how to read one resource by combining queries that other resource types also use, such as the query for
+ * file metadata.
  */
 export interface CompositeFactQuery<F> {
   readonly lookups: readonly SharedQueryLookup<unknown>[];
@@ -116,7 +117,7 @@ export interface CompositeFactQuery<F> {
  */
 export type ReadPurpose = "refresh" | "plan_check" | "plan_create" | "in_place" | "act" | "verify";
 
-/** Checks whether a read is part of a plan check. */
+/** Returns whether the host is being read to validate a plan, as opposed to a refresh or an apply. */
 export const isPlanRead = (purpose: ReadPurpose): boolean =>
   purpose === "plan_check" || purpose === "plan_create";
 
@@ -125,7 +126,7 @@ export const isPlanRead = (purpose: ReadPurpose): boolean =>
  * first query, it may be expensive or run user-supplied code.
  */
 export interface FollowUpQuery<F> {
-  /** Returns the request to send, or undefined if the facts are sufficient. */
+  /** Returns the follow-up script or command to run, or undefined if the first query already returned enough data. */
   readonly buildProbe: (facts: F, object: PlainObject, purpose: ReadPurpose) => Probe | undefined;
   /**
    * Returns the facts with the information from the response added.
@@ -163,7 +164,7 @@ export class ResponseError extends Error {
 export const isResponseError = (error: unknown): error is ResponseError =>
   error instanceof Error && error.name === "ResponseError";
 
-/** A query for kinds that read nothing from the host. Every object is reported as present with null facts. */
+/** A no-op query for resource types that do not need to read the host. It reports every resource as present. */
 export const emptyQuery: FactQuery<null, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),
@@ -174,7 +175,10 @@ export const emptyQuery: FactQuery<null, null, unknown> = {
 export const lookup = <F, S extends Plain>(query: SharedFactQuery<F, S>, subject: S): SharedQueryLookup<F> =>
   ({ query, subject }) as unknown as SharedQueryLookup<F>;
 
-/** Returns a {@link FactQuery.split} function for a kind whose facts come directly from one shared query. */
+/**
+ * Returns a {@link FactQuery.split} function for a resource type that needs only one shared query, such as the query
+ * for file metadata.
+ */
 export const useSharedQuery =
   <F, S extends Plain>(query: SharedFactQuery<F, S>) =>
   (subject: S): CompositeFactQuery<F> => {

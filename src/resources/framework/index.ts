@@ -4,7 +4,7 @@
  * `toolkit.ts`.
  */
 
-// Definitions, and the requests that their hooks receive.
+// Functions for defining resource types, and the argument types of their hooks.
 export { defineDataSource } from "./data-source.ts";
 export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
 export { defineStep, reportReadFailure } from "./define-step.ts";

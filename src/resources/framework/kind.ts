@@ -21,7 +21,7 @@ import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan
 import type { PlanDisplay } from "./plan-display.ts";
 import type { StepBatching } from "./step-batch.ts";
 
-/** Computes the `id` of an instance, which identifies its object on the host and names it in messages. */
+/** Computes a resource's `id`, which identifies the managed object on the host and appears in messages. */
 export interface InstanceIdBuilder {
   /** The attributes that the id is built from. The id is known as soon as all of them are known. */
   readonly from: readonly string[];
@@ -34,19 +34,20 @@ export interface InstanceIdBuilder {
    */
   readonly canonical?: (object: PlainObject, facts: unknown) => string;
   /**
-   * Returns an alternative ID under which another step could manage the same object, or undefined if there is none or
-   * it is unknown. If another step has that ID, removing this step keeps the object. No conflict is reported.
+   * Returns another ID that a different step could use for the same object, or undefined if no such ID is known. If a
+   * step with that ID exists, destroying this step leaves the object on the host. The overlap is not reported as a
+   * conflict.
    */
   readonly equivalent?: (object: PlainObject) => string | undefined;
   /**
-   * Returns a secondary identifier, such as a file system UUID, or undefined if there is none. If another step's object
-   * has the same one, removing this step keeps the object. No conflict is reported, because clones share the
-   * identifier.
+   * Returns a secondary identifier, such as a file system UUID, if the object has one. Destroying this step leaves the
+   * object on the host if another step manages an object with the same identifier. This is not reported as a conflict,
+   * because cloned disks share a UUID.
    */
   readonly alias?: (facts: unknown, object: PlainObject) => string | undefined;
   /**
-   * Guesses the {@link canonical} ID when the host has not been read. If the guess matches another step, removing this
-   * step does not delete the data.
+   * Estimates the canonical ID from the settings alone, without reading the host. If another step has the same ID,
+   * destroying this step does not delete the data.
    */
   readonly presumed?: (object: PlainObject) => string;
 }
@@ -68,9 +69,9 @@ export type LocalFile =
 export type LocalFiles = ReadonlyMap<string, LocalFile>;
 
 /**
- * A requirement that the host must meet before an object can be applied: a user, a group or free disk space.
+ * A prerequisite for applying a step: a user or group must exist, or the host must have enough free disk space.
  *
- * @template F the facts about the object
+ * @template F the data that is read from the host for the step
  */
 export type Requirement<F = unknown> = AccountRequirement | DiskSpaceRequirement<F>;
 
@@ -94,46 +95,52 @@ export interface DiskSpaceRequirement<F = unknown> {
   readonly path: string;
   readonly bytes: number;
   readonly attribute: string;
-  /** Returns whether the object's facts show that no additional space is needed. */
+  /** Returns true if the file's current state on the host shows that no additional disk space is needed. */
   readonly isMet: (found: ReadResult<F>) => boolean;
 }
 
-/** The result of the operations of an apply. */
+/** The result of running a step's operations during an apply. */
 export interface OperationOutcome {
   /** Computed attributes that cannot be read back from the host, such as the output of a command. */
   readonly attributes: PlainObject;
-  /** Whether the operations changed the host. If not, the instance keeps its revision. */
+  /** Whether the operations changed the host. If false, the step does not trigger its handlers. */
   readonly changed: boolean;
 }
 
 /** The properties that step and handler resource types have in common. */
 interface KindBase {
-  /** The name of the kind's block in a step or handler, such as `file`. */
+  /** The name of the block that selects this resource type inside a step or handler, such as `file`. */
   readonly name: string;
   /** The resource type, such as `conn3x_file`. */
   readonly type: string;
   /**
-   * A formatted HCL example for the reference and `conn3x kinds`. It contains a circuit's blocks without the hosts and
-   * login.
+   * An HCL example for the reference documentation and the `conn3x kinds` command. It omits the host list and SSH
+   * settings.
    */
   readonly example?: string;
   readonly schema: ResourceSchema;
   readonly id: InstanceIdBuilder;
-  /** Returns the label that follows the kind's name in a plan, such as `nginx reload`. Defaults to the id. */
+  /**
+   * Returns the label that is shown after the step or handler type in a plan, such as `nginx reload`. Defaults to the
+   * resource ID.
+   */
   readonly title?: (object: PlainObject) => string;
-  /** Options for displaying the object in a circuit plan. */
+  /** Options that control how the resource is displayed in plan output. */
   readonly shown?: PlanDisplay;
-  /** Validates rules that the schema cannot express. It must accept unknown values. */
+  /** Performs validation that the schema cannot express. The configuration may still contain unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   /** The names of the settings whose values are paths of files on the controller. */
   readonly localFiles?: readonly string[];
-  /** Returns the directory on the controller to read for {@link plan}, or undefined while its path is unknown. */
+  /**
+   * Returns the directory on the controller that must be read during planning, or undefined if its path is not known
+   * yet.
+   */
   readonly localTree?: (config: PlainObject) => LocalTreeRequest | undefined;
   /** Customises the plan by setting computed values, rejecting a change or forcing replacement. */
   readonly plan?: (diff: ResourceDiff, local: LocalFiles, tree?: LocalTree) => void;
   /**
-   * Chooses the action for an existing object. By default, an identity change forces replacement and any other change
-   * is an update.
+   * Chooses the planned action for an existing resource. By default, changing an identifying setting such as `path`
+   * forces replacement, and any other change is an in-place update.
    */
   readonly changed?: (request: ChangeHookInput) => ChangeAction;
 }
@@ -152,11 +159,11 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
   readonly facts: FactQuery<F, S>;
   readonly followUp?: FollowUpQuery<F>;
   /**
-   * Converts the facts into refreshed setting values. If a value on the host is equivalent to the one in `object`, the
-   * latter is kept to avoid a spurious diff.
+   * Converts the data read from the host into refreshed setting values. If a value on the host is equivalent to the
+   * stored value, the stored value is kept to avoid a spurious diff.
    */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
-  /** Produces readable descriptions of drift for attributes whose values explain little, such as a digest. */
+  /** Describes drift in plain sentences for attributes whose raw value, such as a hash, would not help the user. */
   readonly differences?: DifferenceHooks<F>;
   /**
    * Returns the exact values that the settings resolve to on the host, such as a package's full version. See
@@ -170,26 +177,27 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    */
   readonly fingerprint?: (facts: F, name: string) => string | undefined;
   /**
-   * Returns whether the facts describe this object rather than a different object in its place. Defaults to true.
+   * Returns whether the object found on the host is the managed resource. For example, a directory at the path of a
+   * managed file is not. Defaults to true.
    *
    * @param wasCreated whether Conn3x created the object. It is false if the object was adopted or has yet to be
    *   created.
    */
   readonly exists?: (facts: F, object: PlainObject, wasCreated?: boolean) => boolean;
   /**
-   * Returns whether the facts may reflect an unconfirmed change that the host will roll back. If so, a refresh keeps
-   * the stored object.
+   * Returns whether the host may be in a temporary state that it will roll back automatically, such as an unconfirmed
+   * sshd change. If so, a refresh keeps the prior state.
    */
   readonly isUnconfirmed?: (facts: F) => boolean;
   /**
-   * Converts an import ID into settings. Kinds whose objects cannot be identified by a single string leave it unset.
+   * Converts an import ID into settings. Leave it unset if the resource cannot be identified by a single string.
    *
-   * @param identity the part of the import ID from the first slash: either a path, or a slash followed by a name
+   * @param identity the import ID from its first slash onwards: either an absolute path or `/NAME`
    */
   readonly imported?: (identity: string) => PlainObject;
   /**
-   * The import ID format for error messages, such as `NAME or USER/NAME`. Defaults to the id's first attribute in upper
-   * case.
+   * The expected import ID format to show in error messages, such as `NAME or USER/NAME`. Defaults to the upper-case
+   * name of the first attribute in the ID.
    */
   readonly importForm?: string;
   /**
@@ -197,7 +205,10 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * {@link exists}.
    */
   readonly isPresent?: (facts: F) => boolean;
-  /** Whether removing an instance leaves the object on the host unless `on_remove` is `delete`. Defaults to false. */
+  /**
+   * Whether destroying the resource leaves the object on the host unless the user sets `on_remove = "delete"`. Defaults
+   * to false.
+   */
   readonly keepsByDefault?: boolean;
   /**
    * Detects problems during planning that would make the apply fail. Errors are only reported if no earlier change to
@@ -208,13 +219,19 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     found: ReadResult<F>,
     context?: PlanContext,
   ) => readonly Diagnostic[];
-  /** Returns the side effects on objects that the step does not name, so that the plan can show them. */
+  /**
+   * Returns the indirect effects of a change so that the plan can show them, such as conflicting packages that an
+   * installation removes.
+   */
   readonly sideEffects?: (
     facts: F,
     object: PlainObject,
     removals: PlannedRemovals,
   ) => SideEffects | undefined;
-  /** Set for kinds whose objects contain data, such as a database or a volume. */
+  /**
+   * Describes when a change destroys data, so that the plan can warn about it. Set it for resources such as databases
+   * and volumes.
+   */
   readonly dataLoss?: DataLoss<F>;
   /**
    * Returns a content change for the plan to show as a diff, if the content is not stored in a setting. Returns
@@ -237,27 +254,33 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    */
   readonly provides?: (object: PlainObject) => readonly string[];
   /**
-   * Returns settings that are equivalent to removing the object, such as `state = "absent"`, so that {@link planCheck}
-   * can also check a destroy. If unset, destroys are not checked.
+   * Returns settings that have the same effect as destroying the resource, such as `state = "absent"`, so that a
+   * destroy can be validated during planning. If unset, destroys are not validated.
    */
   readonly removalSettings?: (prior: PlainObject) => PlainObject;
   /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
   readonly leftover?: (prior: PlainObject) => HostCheck | undefined;
   /**
-   * The optional computed settings that only count as managed if the user configured them. If a value was merely read
-   * from the host, {@link planCheck}, {@link operate} and {@link remove} receive null for it in the prior object.
+   * The optional computed settings that count as managed only if the user set them explicitly. If such a value was only
+   * read from the host, hooks receive null for it in the prior state.
    */
   readonly explicitOnly?: readonly string[];
   /**
-   * The settings that only allow an operation and are not part of the desired state. Editing one may not cause an
-   * update, so hooks always receive the value from the configuration.
+   * The settings that grant permission for an operation rather than describe the desired state. Editing them does not
+   * always trigger an update, so hooks always receive their values from the current configuration.
    */
   readonly permissionOnly?: readonly string[];
-  /** Returns the names of other objects that are deleted when this object is created. The plan must show them. */
+  /**
+   * Returns the names of existing objects that creating this resource will delete, such as purged files. The plan must
+   * list them.
+   */
   readonly removes?: (object: PlainObject, facts: F) => readonly string[];
   /** Returns the users, groups and disk space that the apply requires. The object may contain unknown values. */
   readonly needs?: (object: PlainObject, local: LocalFiles) => readonly Requirement<F>[];
-  /** Returns the computed attributes of a new object that can already be determined from the facts. */
+  /**
+   * Returns the computed attributes of a new resource that can already be determined during planning from the host's
+   * current state.
+   */
   readonly predict?: (found: ReadResult<F>, object: PlainObject) => PlainObject;
   /**
    * The settings that `operate` receives with the host's current value when their drift is ignored. Ignored settings
@@ -270,8 +293,8 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    */
   readonly exclusive?: (object: PlainObject) => string;
   /**
-   * Lets the embedded engine batch this step with adjacent steps to save round trips. If unset, the step is applied
-   * separately.
+   * Allows Conn3x's built-in engine to apply this step together with adjacent steps, which saves SSH round trips. If
+   * unset, the step is applied on its own.
    */
   readonly batch?: StepBatching<F>;
   /**
@@ -291,14 +314,14 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     removals?: PlannedRemovals,
   ) => readonly Operation[];
   /**
-   * Explains in complete sentences why the object still differs after its operations succeeded. Returns undefined if
-   * the cause is unknown.
+   * Explains why the host is still not in the desired state after an apply that seemed to succeed. Returns complete
+   * sentences, or undefined if the cause is unknown.
    */
   readonly explainMismatch?: (desired: PlainObject, after: ReadResult<F>, show: Show) => string | undefined;
   /**
-   * Returns the result of the operations, for kinds whose results cannot be read back from the host.
+   * Extracts results that cannot be read back from the host later, such as a command's output.
    *
-   * @param responses the responses to the operations that ran, in order
+   * @param responses the exit status and output of each operation that ran, in order
    */
   readonly outcome?: (
     desired: PlainObject,
@@ -306,10 +329,10 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     prior?: PlainObject,
   ) => OperationOutcome;
   /**
-   * Returns the service that the apply started, which has therefore just read its configuration. Returns undefined if
-   * nothing was started.
+   * Returns the service that this apply started, if any. A handler can skip restarting that service, because it has
+   * just loaded its configuration.
    *
-   * @param before the read result that was passed to `operate`
+   * @param before the state of the resource on the host before the apply
    */
   readonly starts?: (
     desired: PlainObject,
@@ -318,8 +341,8 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     prior?: PlainObject,
   ) => ServiceStart | undefined;
   /**
-   * Returns whether creating the object also creates its container, such as the file for a line. The result is stored
-   * for {@link remove}.
+   * Returns whether creating the resource also creates the file or directory that contains it, such as the file that a
+   * line is added to. The result is stored so that a destroy can clean that up too.
    */
   readonly createsContainer?: (found: ReadResult<F>) => boolean;
   /**
@@ -336,13 +359,13 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
   ) => readonly Operation[];
 }
 
-/** A plan check that reads an object of another kind, such as the service that a handler restarts. */
+/** A plan-time check that reads a different resource from the host, such as the service that a handler restarts. */
 export interface HostCheck {
   /** The query to run. It is batched with the other queries of the same type for the host. */
   readonly kind: Pick<StepKind<unknown, Plain>, "type" | "facts">;
-  /** The object to read. */
+  /** The settings that identify the resource to read, such as a service name. */
   readonly object: PlainObject;
-  /** The resource type of the kind that manages the checked objects. */
+  /** The resource type that manages the object being checked, such as `conn3x_service`. */
   readonly about: string;
   /**
    * Converts the read result into diagnostics. Errors are only reported if the run changes nothing else on the host.
@@ -352,7 +375,10 @@ export interface HostCheck {
   readonly evaluate: (found: ReadResult<unknown>, removals: PlannedRemovals) => readonly Diagnostic[];
 }
 
-/** Creates a {@link HostCheck}, and verifies at compile time that `evaluate` accepts the query's facts. */
+/**
+ * Creates a plan-time {@link HostCheck}. TypeScript verifies that `evaluate` accepts the type of data that the query
+ * returns.
+ */
 export const defineHostCheck = <F, S extends Plain, O>(
   kind: { readonly type: string; readonly facts: FactQuery<F, S, O> },
   {
@@ -366,17 +392,20 @@ export const defineHostCheck = <F, S extends Plain, O>(
   },
 ): HostCheck => ({ kind, object, about, evaluate }) as unknown as HostCheck;
 
-/** The service that an action restarts or reloads. */
+/** The service that a handler restarts or reloads. */
 export interface ServiceRestart {
-  /** A key that is the same for all actions on the service, such as `service nginx`. */
+  /** Identifies the service across all steps and handlers, such as `service nginx`. */
   readonly serviceKey: string;
   /** True for a restart. False for a reload, which is redundant immediately after a restart. */
   readonly isRestart: boolean;
 }
 
-/** A service that a step has started and that was not running before. */
+/** Records that a step has started a service that was previously stopped. */
 export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
-  /** Whether a restart would be redundant because no part of the service, such as its socket, was running before. */
+  /**
+   * Whether the whole service, including its socket, was stopped before the step started it. If so, a handler does not
+   * need to restart it.
+   */
   readonly isComplete: boolean;
 }
 
@@ -387,8 +416,8 @@ export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
 export interface ActionKind extends KindBase {
   readonly role: "action";
   /**
-   * Returns the service that the action restarts or reloads. It is set if that is the only effect, so that redundant
-   * runs can be skipped.
+   * Returns the service that the handler restarts or reloads, so that redundant restarts can be skipped. It is defined
+   * only for handlers that have no other effect.
    */
   readonly renewal?: (desired: PlainObject) => ServiceRestart;
   /**
@@ -397,14 +426,14 @@ export interface ActionKind extends KindBase {
    */
   readonly planCheck?: (desired: PlainObject) => HostCheck | undefined;
   /**
-   * Returns the operations of the action.
+   * Returns the operations to run on the host when the handler is triggered.
    *
-   * @param started set if this run has already started the action's service and has not changed the host since then
+   * @param started set if a step has just started the handler's service and the host has not changed since then
    */
   readonly run: (desired: PlainObject, started?: ServiceStart) => readonly Operation[];
   /**
-   * Like `run`, but returns the final monitoring operations separately, so that the next handler of this kind need not
-   * wait for them.
+   * Like `run`, but separates the operations that make the change from those that monitor the result. The next handler
+   * of the same type can then start without waiting for the monitoring.
    */
   readonly runInParts?: (
     desired: PlainObject,
@@ -412,7 +441,7 @@ export interface ActionKind extends KindBase {
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
 }
 
-/** A step kind or an action kind, with the type of its facts erased. */
+/** Any resource type that implements a step or a handler. */
 export type Kind = StepKind<unknown, Plain> | ActionKind;
 
 /**
@@ -420,6 +449,9 @@ export type Kind = StepKind<unknown, Plain> | ActionKind;
  * compile to another resource type.
  */
 export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "schema" | "example"> {
-  /** Describes how the compiled resource differs from the step, for a step type that compiles to another kind. */
+  /**
+   * For a step type such as `template` that compiles to another resource type, describes how the generated resource
+   * differs from the step.
+   */
   readonly compiledAs?: string;
 }

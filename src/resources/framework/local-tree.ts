@@ -1,4 +1,7 @@
-/** @module Types for a directory tree on the controller, which `src/core` reads so that a kind can plan with it. */
+/**
+ * @module Types for a directory tree on the controller that is read during planning, such as the source of a recursive
+ * copy.
+ */
 import { compileGlob } from "./regexp.ts";
 
 /** Specifies a directory on the controller to read. */

@@ -1,12 +1,12 @@
 /**
- * @module Describes operations on a host as plain data. Kinds return them, and `src/core` runs them through
- * `src/host/ssh`.
+ * @module Describes operations on a host, such as writing a file or running a script, as plain data. Resource types
+ * return these descriptions, and the provider executes them over SSH.
  */
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 
-/** One action that Conn3x performs on a host on behalf of a kind. */
+/** A single action that a resource type requests on a host, such as writing a file or running a script. */
 export type Operation =
   | PutOperation
   | ScriptOperation
@@ -39,8 +39,8 @@ export interface PutOperation extends PutFileRequest {
   /** Whether the write may run in parallel with adjacent operations that are also `concurrent`. Defaults to false. */
   readonly concurrent?: boolean;
   /**
-   * A hint that the path did not exist when it was read, because new files are cheaper to write in a batch. Defaults to
-   * false.
+   * A hint that the file did not exist when the host was last read. New files can be written more efficiently in a
+   * batch. Defaults to false.
    */
   readonly isNew?: boolean;
 }
@@ -52,31 +52,34 @@ export interface LocalContent {
   readonly sha256: string;
 }
 
-/** Runs a script that the kind generated. A non-zero exit status fails the instance. */
+/** Runs a shell script that a resource type generated. The step fails if the script exits with a non-zero status. */
 export interface ScriptOperation {
   readonly do: "script";
   readonly script: Script;
   /** A verb phrase that describes the script in error messages, such as `create the directory /srv/web`. */
   readonly purpose: string;
-  /** See {@link CommandOperation.subject}. */
+  /** A noun phrase that names the script in error messages. See {@link CommandOperation.subject}. */
   readonly subject?: string;
   /**
    * Whether the script runs on a dedicated SSH channel. Set it if the script may be slow or leave processes running.
    */
   readonly dedicatedChannel: boolean;
   /**
-   * Whether the script is pipelined with adjacent scripts that also set this flag. They still run in order. It cannot
-   * be combined with `dedicatedChannel`.
+   * Whether the script can be sent without waiting for the previous script to finish, provided that both set this flag.
+   * The scripts still run in order. This flag cannot be combined with `dedicatedChannel`.
    */
   readonly pipelined?: boolean;
   /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
   /**
-   * The summary of a warning that shows the script's standard error after it succeeds. If unset, that output is
-   * ignored.
+   * If set, anything that a successful script writes to standard error is shown as a warning with this title.
+   * Otherwise, that output is ignored.
    */
   readonly warns?: string;
-  /** The timeout in seconds for a script on a dedicated channel. Defaults to the login's `command_timeout`. */
+  /**
+   * The timeout in seconds for a script that runs on a dedicated SSH channel. Defaults to `command_timeout` from the
+   * SSH settings.
+   */
   readonly timeout?: number;
   /**
    * A stable key for detecting whether an earlier run left this script running on the host (see `RunRequest.work`).
@@ -92,7 +95,7 @@ export interface CommandOperation {
   readonly do: "command";
   readonly script: string;
   readonly stdin?: Buffer;
-  /** The timeout in seconds. Defaults to the login's `command_timeout`. */
+  /** The timeout in seconds. Defaults to `command_timeout` from the SSH settings. */
   readonly timeout?: number;
   /** A verb phrase that describes the command in error messages, such as `run the command`. */
   readonly purpose: string;
@@ -110,7 +113,7 @@ export interface CommandOperation {
   readonly accept: readonly number[];
   /** Redacts the command's output for use in error messages. */
   readonly shown: (output: string) => string;
-  /** The form of the script that is safe to write to logs. */
+  /** A version of the script that is safe to log because sensitive values are hidden. */
   readonly written: string;
 }
 
@@ -118,13 +121,13 @@ export interface CommandOperation {
 export interface WaitOperation {
   readonly do: "wait";
   readonly probe: Probe;
-  /** The delay in seconds between a response and the next request. */
+  /** The delay in seconds between polling attempts. */
   readonly interval: number;
   /** The time in seconds after which the wait fails. */
   readonly timeout: number;
-  /** The awaited condition as it appears in error messages, such as `TCP port 80 to be open`. */
+  /** The condition being waited for, as worded in error messages, such as `TCP port 80 to be open`. */
   readonly purpose: string;
-  /** A response status that fails the wait immediately. If unset, every non-zero status is retried. */
+  /** An exit status that makes the wait fail immediately. If unset, polling continues after any non-zero status. */
   readonly fatalStatus?: number;
   /** Troubleshooting advice in complete sentences, which is added to the error after a timeout. */
   readonly advice?: string;
@@ -159,20 +162,26 @@ export interface UnconfirmedChangeOperation {
  */
 export interface RenewLoginsOperation {
   readonly do: "renew_logins";
-  /** Limits the operation to sessions with this login user or become user. If unset, all sessions are renewed. */
+  /**
+   * If set, only the sessions that log in as this user or switch to it with sudo are reconnected. Otherwise, all
+   * sessions are reconnected.
+   */
   readonly user?: string;
 }
 
 /**
- * Fails the instance with an error because the desired state is impossible or unsafe. No further operations run for the
- * instance.
+ * Fails the step with an error because the desired state is impossible or unsafe to reach. The step's remaining
+ * operations are skipped.
  */
 export interface Refusal {
   readonly do: "refuse";
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
-  /** The cause of the failed read that the detail describes. It is set automatically for the results of `read.onFailure`. */
+  /**
+   * A machine-readable cause, if the error is about a failure to read the host. It is set automatically on errors that
+   * the `read.onFailure` hook returns.
+   */
   readonly failureCause?: FailureCause;
 }
 
@@ -191,8 +200,8 @@ export interface UrlProbe {
 }
 
 /**
- * A single request for a wait or a follow-up query: an HTTP request, a generated script, or a user-supplied command.
- * User-supplied commands always run on a dedicated channel.
+ * A single check to run while polling or reading a host: an HTTP request, a generated script, or a user-supplied
+ * command. User-supplied commands always run on a dedicated SSH channel.
  */
 export type Probe =
   | UrlProbe
@@ -206,7 +215,9 @@ export type Probe =
     }
   /** A generated script that may take several seconds. */
   | { readonly type: "slow"; readonly script: Script; readonly timeout?: number }
-  /** A user-supplied command. `written` is the form to log if parts of the script must be hidden. */
+  /**
+   * A user-supplied command. If `script` contains sensitive values, `written` holds a redacted version for the logs.
+   */
   | {
       readonly type: "command";
       readonly script: string;
@@ -216,7 +227,10 @@ export type Probe =
 
 type ScriptOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
 
-/** Returns an operation for a script that finishes quickly and can therefore run in the shared shell. */
+/**
+ * Returns an operation for a script that finishes quickly. It reuses the shell that is already open on the host instead
+ * of opening a new SSH channel.
+ */
 export const quickScript = (
   purpose: string,
   script: Script,
@@ -230,8 +244,8 @@ export const quickScript = (
 });
 
 /**
- * Returns an operation for a script that may be slow or leave a process running, and therefore needs a dedicated
- * channel.
+ * Returns an operation that runs a script on a dedicated SSH channel. Use it if the script may be slow or leave a
+ * process running.
  */
 export const slowScript = (purpose: string, script: Script, extras: ScriptOptions = {}): ScriptOperation => ({
   ...quickScript(purpose, script, extras),

@@ -8,7 +8,7 @@ export function hasUnknown(value: Plain | undefined): boolean {
   return typeof value === "object" && value !== null && Object.values(value).some(hasUnknown);
 }
 
-/** The type `T` without unknown values, also in the elements of a list or map. */
+/** Removes `Unknown` ("known after apply") from the type `T`, including from the elements of a list or map. */
 export type WithoutUnknowns<T> = T extends Unknown
   ? never
   : T extends readonly (infer E)[]
@@ -17,7 +17,10 @@ export type WithoutUnknowns<T> = T extends Unknown
       ? { readonly [K in keyof T]: Exclude<T[K], Unknown> }
       : T;
 
-/** Returns the named settings, or null if one of them is not known yet. A missing setting is null. */
+/**
+ * Returns an object with only the named settings, or null if any of them is still unknown. Missing settings are
+ * included with a null value.
+ */
 export function knownSettings<O extends PlainObject, K extends keyof O & string>(
   object: O,
   names: readonly K[],

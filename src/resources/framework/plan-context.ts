@@ -5,18 +5,22 @@ import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {
-  /** One line of the plan for each effect. */
+  /** The side effects as they are displayed in the plan, one per line. */
   readonly text: readonly string[];
-  /** The lines to show instead of `text` when `-untrusted` is set. Set it if `text` quotes a file on the host. */
+  /**
+   * An alternative to `text` without file contents, which is shown when the `-untrusted` flag is used. Set it if `text`
+   * quotes a file on the host.
+   */
   readonly textWithoutContents?: readonly string[];
   /** The names of the objects that the change is allowed to remove. */
   readonly removes: readonly string[];
 }
 
 /**
- * Declares when a kind deletes data that no later apply can restore. Every plan format reports such a change.
+ * Declares when a change to a resource permanently deletes data, such as dropping a database. Every plan format reports
+ * such a change.
  *
- * @template F the facts about the object
+ * @template F the data that is read from the host for the resource
  */
 export interface DataLoss<F> {
   /**
@@ -35,21 +39,31 @@ export interface DataLoss<F> {
   readonly onApply?: (desired: PlainObject, facts: F | undefined) => boolean;
 }
 
-/** The other removals that this run plans on the host. */
+/** The objects, such as packages, that the current run plans to remove from the host. */
 export interface PlannedRemovals {
-  /** The names of the objects that other instances remove explicitly. See `StepKind.removedNames`. */
+  /** The names of the objects that other steps remove explicitly, such as packages with `state = "absent"`. */
   readonly named: ReadonlySet<string>;
-  /** The {@link SideEffects.removes} that the plan showed, or undefined if they were unknown during planning. */
+  /**
+   * The names that the plan listed as being removed as a side effect, or undefined if they were unknown during
+   * planning.
+   */
   readonly shown?: readonly string[];
 }
 
-/** The information about the prior state and the rest of the run that a plan check receives. */
+/**
+ * The context that is passed to a plan-time check: the resource's prior state and information about the rest of the
+ * run.
+ */
 export interface PlanContext {
-  /** The object from the state. The settings in `StepKind.explicitOnly` are null unless they were configured. */
+  /**
+   * The resource's prior state. Settings listed in `StepKind.explicitOnly` are null unless the user set them
+   * explicitly.
+   */
   readonly prior?: PlainObject;
   readonly removals: PlannedRemovals;
   /**
-   * Whether other instances also change this host, in which case the facts may be outdated by the time of the apply.
+   * Whether other steps also change this host in the same run. If so, the data read during planning may be stale by the
+   * time this step is applied.
    */
   readonly hasOtherChanges: boolean;
   /**
@@ -57,11 +71,14 @@ export interface PlanContext {
    * host. See `StepKind.provides`.
    */
   readonly provided?: (type: string) => ReadonlySet<string>;
-  /** The SSH login that the run uses for the host, or undefined if it does not use SSH. */
+  /** The SSH user, port and credentials that this run uses for the host, or undefined if it does not use SSH. */
   readonly login?: RunLogin;
 }
 
-/** The SSH login that a run depends on. A plan warns about changes that would break this login. */
+/**
+ * The SSH user, port and credentials that a run connects with. The plan warns about changes that would lock this user
+ * out.
+ */
 export interface RunLogin {
   readonly user: string;
   /** The port that the controller connects to. */

@@ -1,29 +1,26 @@
-/**
- * @module Options that control how a kind's objects appear in human-readable plans, beyond the information in the
- * schema.
- */
+/** @module Options that let a resource type customise how its changes appear in human-readable plans. */
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** One line of a plan, with the sign that marks it as an addition, a removal or a change. */
 export type PlanDetail = readonly [sign: "+" | "-" | "~", text: string];
 
-/** The untyped form of a kind's `display` hooks. */
+/** The hooks that customise how a resource type is displayed in a plan. This is the untyped form of `DisplayHooks`. */
 export interface PlanDisplay {
   /**
-   * Returns lines for changes that no setting shows, such as the files of a tree. Sensitive and unknown attributes are
-   * replaced by placeholder strings.
+   * Returns extra lines of plan output for changes that are not visible in the settings, such as the files in a copied
+   * directory. Sensitive and unknown attributes are passed as placeholder strings.
    *
-   * @param before the prior object, which is empty if the object is new
+   * @param before the prior state, which is empty for a new resource
    */
   readonly details?: (before: PlainObject, after: PlainObject) => readonly PlanDetail[];
-  /** The settings that the plan hides, such as those that the compiler generates. */
+  /** The settings to omit from plan output, such as internal settings that Conn3x generates. */
   readonly hidden?: readonly string[];
   /**
    * Maps a setting that affects several objects to the computed attribute that lists their names, as in
    * `{ recurse: "differing" }`. The plan shows that list instead of the setting.
    */
   readonly names?: Readonly<Record<string, string>>;
-  /** The settings that may contain JSON. A change to such a value is shown with one line per JSON member. */
+  /** The settings that may contain JSON. The plan shows changes to them key by key instead of as one long string. */
   readonly json?: readonly string[];
   /**
    * Returns the condition under which the step runs, such as `unless test -e /srv/done`, or an empty string if it is
@@ -46,7 +43,7 @@ export interface PlanDisplay {
 export const isPrivateMode = (mode: number): boolean => (mode & 0o044) === 0;
 
 /**
- * The maximum size in bytes of a local file for which a plan shows a line diff. The plan stores both versions for each
- * host.
+ * The maximum size in bytes of a local file for which the plan shows a line-by-line diff. The limit keeps plans small,
+ * because they store the old and new content for every host.
  */
 export const maxDiffBytes = 64 * 1024;

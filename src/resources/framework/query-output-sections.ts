@@ -25,7 +25,10 @@ import sectionsLibrary from "./sections.sh";
 export interface Sections {
   readonly names: readonly string[];
   has(name: string): boolean;
-  /** Returns whether `c3x_programs` reported the program as installed. */
+  /**
+   * Returns whether the query script found the program on the host. The script must have checked for it with
+   * `c3x_programs`.
+   */
   hasProgram(program: string): boolean;
   /** Returns the raw content of the last section with the given name. */
   bytes(name: string): Buffer | undefined;
@@ -70,7 +73,8 @@ c3x_section() { printf %s%s%s%s ${boundary} "$1" ${boundary} "\${2-}"; }`,
 }
 
 /**
- * Returns a script that runs the parts in order and prints their sections as a single record. See {@link buildRecordsScript}.
+ * Combines script fragments into one query script. They run in order, and {@link parseSections} splits their output
+ * into named sections.
  */
 export const buildSectionsScript = (...parts: readonly Script[]): Script =>
   buildRecordsScript([lines(parts)]);

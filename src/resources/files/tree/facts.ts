@@ -51,12 +51,13 @@ export interface TreeFacts extends ResolvedDirectory {
   /** The existing entries, keyed by relative path. Entries whose parent is not a real directory are omitted. */
   readonly entries: ReadonlyMap<string, TreeEntryFacts>;
   /**
-   * The owner of the tree's root directory. It is only set if another user may have created that directory in advance.
+   * The owner of the destination directory. It is set only if an untrusted user may have pre-created that directory,
+   * for example under `/tmp`.
    */
   readonly root?: EntryOwnership;
   /**
-   * The candidates for `purge`: all files, links and empty directories that no other step manages. They are only read
-   * if `purge` is set. The names are buffers because they may not be valid UTF-8.
+   * The files, links and empty directories that `purge` may delete because no other step manages them. The list is
+   * fetched only when `purge` is enabled. The names are buffers because they may not be valid UTF-8.
    */
   readonly leaves?: readonly Buffer[];
 }
@@ -136,7 +137,7 @@ function parseTypeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"
   return { kind, link: type === 0o120000, mode: bits & 0o7777 };
 }
 
-/** The follow-up query that lists the candidates for `purge`. */
+/** A second query that runs when `purge` is enabled, to list the files on the host that may need to be deleted. */
 export const purgeFollowUp: FollowUpHooks<TreeSettings, TreeFacts> = {
   buildProbe: ({ settings }) =>
     settings.purge === true && !hasUnknown([settings.managed, settings.files])

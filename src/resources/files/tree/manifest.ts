@@ -21,7 +21,7 @@ export type TreeEntry =
   | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
   | { readonly type: "directory"; readonly mode: string | undefined }
   | { readonly type: "link"; readonly target: string }
-  /** An entry with an unexpected file type. This variant only occurs in observed values. */
+  /** An entry with an unexpected file type. It can be found on a host, but is never part of the desired state. */
   | { readonly type: "other" };
 
 function parseEntry(text: string): TreeEntry {
@@ -53,8 +53,8 @@ export function listParents(name: string): readonly string[] {
 }
 
 /**
- * The settings that change the host without changing the `files` attribute, which only records types, modes, hashes and
- * link targets.
+ * The settings that affect the host but are not reflected in the `files` attribute, which records only file types,
+ * modes, hashes and link targets.
  */
 export const settingsOutsideManifest = ["owner", "group", "purge"] as const;
 
@@ -95,7 +95,7 @@ function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number 
 
 /**
  * Returns the reason why a source entry cannot be copied, or undefined if it can. Names cannot contain line breaks
- * because responses are line-based, and must be in Unicode normal form C because engines normalise strings.
+ * because the host's output is parsed line by line. They must be in Unicode NFC because OpenTofu normalises strings.
  */
 function checkCopyable([name, entry]: readonly [string, LocalEntry]): string | undefined {
   const texts = entry.type === "link" ? `${name}/${entry.target}` : name;

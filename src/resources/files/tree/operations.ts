@@ -57,7 +57,7 @@ const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   detail: describePathConflict(problem, cause),
 });
 
-/** Returns the error for a tree that could not be read. */
+/** Returns the error to report when the destination directory on the host cannot be read. */
 export const refuseUnreadable = (tree: PlannedTreeSettings, why: string, cause?: FailureCause): Refusal =>
   refuse(`${getRootPath(tree)} ${why}`, cause);
 
@@ -70,7 +70,7 @@ export function updateTree(
   facts: TreeFacts | null,
   prior: Stored<TreeSettings> | undefined,
 ): readonly Operation[] {
-  // The files are externally managed.
+  // A null `files` attribute means that changes to the files are ignored, so there is nothing to update.
   if (tree.files === null) return [];
   const wanted = parseManifest(tree);
   if (facts === null)
@@ -109,8 +109,8 @@ export function updateTree(
 }
 
 /**
- * Returns the operations that write all entries that differ. Files are written after all directories, so the file
- * writes are independent of each other.
+ * Returns the operations that create or update the missing and outdated entries. Directories are created first, so that
+ * the files can be uploaded in parallel.
  */
 function writeEntries(tree: PlannedTreeSettings, existing: TreeFacts["entries"]): readonly Operation[] {
   const all = [...parseManifest(tree)].flatMap(([name, entry]) =>
@@ -156,8 +156,8 @@ function writeEntry(
 }
 
 /**
- * Returns a script that removes the named entries without following links. It must run inside the tree, and it keeps
- * non-empty directories.
+ * Returns a script that deletes the given relative paths without following links. Run it from the destination
+ * directory. Non-empty directories are kept.
  */
 function removeNames(names: readonly Buffer[]): Script {
   const innermostFirst = names.toSorted((a, b) => Buffer.compare(b, a));
@@ -186,7 +186,7 @@ function removeEntries(tree: PlannedTreeSettings, entries: TreeEntryList): reado
   ];
 }
 
-/** Returns the operation that removes unmanaged entries and the unmanaged directories that become empty. */
+/** Returns the operation that deletes unmanaged files, along with any unmanaged directories that are left empty. */
 function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
   const wanted = parseManifest(tree);

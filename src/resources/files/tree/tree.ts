@@ -66,8 +66,8 @@ export const treeKind = defineStep({
     query: treeQuery,
     absent: null,
     followUp: purgeFollowUp,
-    // Once created, the tree counts as existing even if it has no files. An interrupted apply may have created only its
-    // directories.
+    // Once Conn3x has created the directory tree, treat it as existing even if it contains no files. An interrupted
+    // apply may have created only the directories.
     exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
     values: readValues,
     differences: {

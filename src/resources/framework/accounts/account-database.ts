@@ -40,8 +40,8 @@ export interface AccountDatabase {
 }
 
 /**
- * Returns a script fragment for `buildSectionsScript` that prints all local users and groups, and also looks up the given names
- * in directory services. The names must not contain white space.
+ * Returns a script fragment that prints all local users and groups. It also looks up the given names in directory
+ * services such as LDAP. The names must not contain white space.
  */
 export const buildAccountsScript = (users: readonly string[], groups: readonly string[]): Script =>
   lines([

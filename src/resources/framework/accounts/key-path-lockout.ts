@@ -1,4 +1,7 @@
-/** @module Warns about an owner or mode that would make sshd ignore the authorized keys of the login user. */
+/**
+ * @module Warns if a new file owner or mode would make sshd ignore the SSH user's `authorized_keys` and lock Conn3x
+ * out.
+ */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";

@@ -1,4 +1,4 @@
-/** @module Setting checks and helpers that are shared by the kinds that manage accounts and access. */
+/** @module Validation and helper functions for the resource types that manage users, groups and access to a host. */
 
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
@@ -24,8 +24,8 @@ export const asAbsent = <T extends PresenceSettings>(
 ): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
 
 /**
- * Returns an `occupies` hook for conflict detection. It declares that the step needs a regular file at its path, unless
- * `state` is `absent`.
+ * Returns a callback that is used to detect conflicts between steps on the same path. It declares that the path must be
+ * a regular file, or must not exist if `state` is `absent`.
  */
 export const fileUnlessAbsent =
   (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>

@@ -20,7 +20,10 @@ export interface SshConnection {
   readonly serverPort: number;
 }
 
-/** A script fragment for `buildSectionsScript` that prints the SSH connection details for {@link parseConnection}. */
+/**
+ * A script fragment that prints the client address and server port of the SSH connection. {@link parseConnection}
+ * parses its output.
+ */
 export const connectionScript: Script = raw(connectionQuery);
 
 /** Parses the output of {@link connectionScript}. Returns undefined if `SSH_CONNECTION` is not available on the host. */
@@ -31,16 +34,19 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
 }
 
 /**
- * Returns a script fragment for `buildSectionsScript` that handles an unconfirmed change left behind by a killed run. An apply
- * rolls the change back, while other reads only report it. Place the fragment before any fragment that reads the
- * affected objects.
+ * Returns a script fragment that detects a risky change, such as an sshd edit, that an interrupted run never confirmed.
+ * An apply rolls the change back, while a plan or refresh only reports it. Place the fragment before any code that
+ * reads the affected configuration.
  *
  * @param isApplying whether the query runs immediately before a change
  */
 export const buildUnconfirmedChangeScript = (isApplying = false): Script =>
   isApplying ? rollBackAbandonedChange : script`if ${isChangeUnconfirmed}; then c3x_section trial; fi`;
 
-/** Returns whether {@link buildUnconfirmedChangeScript} found an unconfirmed change. */
+/**
+ * Returns whether the host has a risky change, such as an sshd edit, that is still waiting to be confirmed or rolled
+ * back.
+ */
 export const hasUnconfirmedChange = (sections: Sections): boolean => sections.has("trial");
 
 /**
@@ -49,6 +55,6 @@ export const hasUnconfirmedChange = (sections: Sections): boolean => sections.ha
  */
 export const unconfirmedChangeLock = (): string => rollbackDirectory;
 
-/** Returns a warning that a setting would lock the current login out of the host. */
+/** Returns a warning that a setting would lock Conn3x's SSH user out of the host. */
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>
   warningAt(setting, "login-access-removed", "Change removes access for the current login", detail);

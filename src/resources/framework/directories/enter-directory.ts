@@ -11,7 +11,10 @@ import enterLibrary from "./enter.sh";
 export const enterDirectory = (path: string, follow: boolean): Script =>
   lines([enterParentDirectory(path, follow), enterEntryFunction, raw("c3x_cd_entry")]);
 
-/** Returns a script that changes into the parent directory of `path`. The entry is then available as `./$c3x_name`. */
+/**
+ * Returns a script that changes into the parent directory of `path`. Later commands can refer to the last path
+ * component as `./$c3x_name`.
+ */
 export const enterParentDirectory = (
   path: string,
   follow: boolean,
@@ -20,5 +23,8 @@ export const enterParentDirectory = (
 ${exitOnRefusal(path)}
 ${enterParent(path, follow, parents)}`;
 
-/** Defines `c3x_cd_entry`, which enters `./$c3x_name` without following a link. */
+/**
+ * Defines the shell function `c3x_cd_entry`, which changes into the directory `./$c3x_name` without following symbolic
+ * links.
+ */
 export const enterEntryFunction: Script = raw(enterLibrary);

@@ -31,7 +31,7 @@ export const forEachEntry = (action: Script): Script =>
  * runs. If a subdirectory's parent is writable by other users, the script enters the subdirectory and applies the
  * action to `.`.
  *
- * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
+ * @param operation the type of change for the safety check, such as `give` for a change of owner (see `c3x_is_safe_to`)
  */
 export const forEachPinnedEntry = (tree: string, action: Script, operation: string): Script =>
   buildVisitScript([

@@ -11,8 +11,8 @@ import { enterEntryFunction, enterParentDirectory } from "../directories/enter-d
  * opens the file, and then calls `c3x_act` with `.` or the file descriptor. Symlinks owned by root are followed. The
  * script fails if another user could have moved or linked the object into place.
  *
- * @param action the script that defines `c3x_act`
- * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
+ * @param action the script that defines the shell function `c3x_act`, which makes the change
+ * @param operation the type of change for the safety check, such as `give` for a change of owner (see `c3x_is_safe_to`)
  */
 export const changePinnedPath = (
   path: string,

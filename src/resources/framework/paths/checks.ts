@@ -2,8 +2,8 @@
 import { allOf, type Check, matching } from "../setting-checks.ts";
 
 /**
- * Returns advice if a path starts with `~` or `$HOME`, which Conn3x does not expand. Returns undefined for any other
- * path.
+ * Returns a hint to use the full path if a path starts with `~` or `$HOME`, because Conn3x does not expand either.
+ * Returns undefined for any other path.
  */
 export const checkUnexpandedHome: Check<string> = (path, show) => {
   const home = /^(?:~([^/]*)|\$HOME)(\/.*)?$/s.exec(path);
@@ -22,8 +22,8 @@ export const checkAbsolutePath: Check<string> = (path, show) => {
 };
 
 /**
- * Requires an absolute path without `.` or `..` components. Use it for a path that identifies an object, because two
- * spellings would be treated as two objects that overwrite each other.
+ * Requires an absolute path without `.` or `..` components. Use it for a path that identifies a resource. Otherwise,
+ * two resources could refer to the same file in different ways and overwrite each other.
  */
 export const canonicalPath = allOf(
   checkAbsolutePath,

@@ -1,4 +1,4 @@
-/** @module Reads the contents of many small files in one query, for kinds that edit files. */
+/** @module Reads the contents of many small files in one query, for the resource types that edit existing files. */
 
 import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
@@ -23,7 +23,7 @@ export const maxContentBytes = 4 * 1024 * 1024;
 export const maxContentsResponseBytes = (files: number): number =>
   files * (maxContentBytes + maxMetadataBytes);
 
-/** The maximum size in bytes of one file's metadata. A path can have 4,096 bytes, and quoting makes it longer. */
+/** The maximum size in bytes of one file's metadata in a response. It allows for a 4,096-byte path plus quoting. */
 const maxMetadataBytes = 64 * 1024;
 
 /** Returns a script that prints the metadata and contents of files for {@link parseContents}. */
@@ -38,7 +38,8 @@ export const buildContentsScript = (subjects: readonly PathQueryKey[]): Script =
   );
 
 /**
- * Parses the output of {@link buildContentsScript} for the same subjects.
+ * Parses the file metadata and contents that {@link buildContentsScript} printed. Pass the same paths that the script
+ * was built with.
  *
  * @returns one result per path, in order
  * @throws ResponseError if the output is malformed or a file changed while it was being read

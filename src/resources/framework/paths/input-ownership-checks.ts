@@ -1,7 +1,7 @@
 /**
- * @module Security checks for inputs that may belong to a user other than root, such as the socket or CA certificate of
- * a service. For inputs that only root and the effective user may control, use `trusted-tree.ts`. Each function returns
- * a shell command that prints the reason to standard error if the check fails.
+ * @module Security checks for files that a non-root user may legitimately own, such as a service's socket or CA
+ * certificate. Each function returns a shell command that prints the reason to standard error if the check fails. For
+ * files that only root and the effective user should control, use `trusted-tree.ts`.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -11,8 +11,8 @@ import { trustChecks } from "./trusted-tree.ts";
 const functions = lines([trustChecks, raw(ownedInputsLibrary)]);
 
 /**
- * Returns a shell check for a path that may belong to any one user, such as a socket or key in that user's directory.
- * The check fails if other users could create or redirect the path.
+ * Returns a shell check for a path such as a socket or key in a user's directory. Any user may own the path, but the
+ * check fails if a different user could create or redirect it.
  */
 export const checkOwnedPath = (path: string): Script => script`(${functions}
 c3x_require_owned any ${path})`;
@@ -56,9 +56,9 @@ for file in ${paths}; do
 done)`;
 
 /**
- * Returns a shell check that untrusted users cannot modify the source files from which a destination file is built.
- * Root and the effective user are trusted. So is the owner of the destination or its directory, who can already change
- * it.
+ * Returns a shell check that fails if an untrusted user can modify the source files that a destination file is built
+ * from. The trusted users are root, the effective user, and the owner of the destination or its directory, who can
+ * change the destination anyway.
  *
  * @param directory the directory of the destination file
  * @param owner the name or UID of the destination's owner, or undefined for a new file that belongs to the effective

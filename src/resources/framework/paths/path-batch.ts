@@ -1,17 +1,20 @@
 /**
- * @module Determines whether an earlier step in a step batch invalidates the facts that were read for a later step's
- * path.
+ * @module Decides whether several file steps can be applied as one batch. Their paths are read in advance, so an
+ * earlier step must not change a path that a later step depends on.
  */
 
 import type { ReadResult } from "../fact-query.ts";
 import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
 import type { OptionalSetting } from "./path-query-key.ts";
 
-/** The settings that exclude a step from a batch. A kind need not have any of them. */
+/**
+ * The settings that prevent a step from being batched with other steps. All are optional because not every resource
+ * type has them.
+ */
 export interface BatchExclusionSettings {
   /**
-   * Never read. It only satisfies TypeScript's weak type check, which rejects an argument that shares no property with
-   * an all-optional type.
+   * This property is unused. It exists only to satisfy TypeScript's weak type check, which rejects an argument that has
+   * no properties in common with an all-optional type.
    */
   readonly on_remove?: unknown;
   readonly validate?: OptionalSetting<string>;
@@ -35,7 +38,7 @@ function selectBatch({
   return validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
 }
 
-/** The `execution.batch` hooks for kinds that manage the entire object at a path. */
+/** The hooks that allow steps such as `file`, `directory` and `link` to be applied together in one batch. */
 export const pathBatch = {
   group: ({ config }: { readonly config: BatchExclusionSettings }) => selectBatch(config),
   predict: <F>({
@@ -48,11 +51,15 @@ export const pathBatch = {
     earlier.some((one) => affectsLaterStep(one, step)) ? undefined : step.found,
 };
 
-/** Returns whether an earlier step of a batch may change the facts that were read for a later one. */
+/**
+ * Returns whether an earlier step in a batch could change a later step's path, which would make the data already read
+ * for that path stale.
+ */
 export function affectsLaterStep(earlier: PreparedBatchStep, later: BatchStep<unknown, unknown>): boolean {
   const [first, second] = [resolveLockKey(earlier), resolveLockKey(later)];
   if (first === second || first.startsWith(`${second}/`)) return true;
-  // The earlier step is verified after both steps have run, and by then its path may resolve to a different object.
+  // The later step could change a symlink in the earlier step's path. The earlier step is verified only after both have
+  // run, so the wrong file would be checked.
   if (later.type === "conn3x_link" && earlier.found.realNames !== undefined) return true;
   // A newly created directory is empty, so paths below it are still missing.
   if (earlier.type === "conn3x_directory" && earlier.found.state === "absent") return false;

@@ -50,16 +50,25 @@ export interface PathFacts {
    * requested.
    */
   readonly sha256?: string;
-  /** Whether users other than root and the effective user can replace the object or one of its ancestors. */
+  /**
+   * Whether an untrusted user can replace the file or one of its parent directories. Only root and the effective user
+   * are trusted.
+   */
   readonly shared?: true;
-  /** Whether the content must not leave the host, because a user may have moved another user's file to this path. */
+  /**
+   * Whether the file's content must not be read, because an attacker may have moved another user's private file to this
+   * path.
+   */
   readonly hidden?: true;
   /**
    * Whether the object is in a world-writable directory such as `/tmp` and belongs to an untrusted user, who may have
    * pre-created it as an attack.
    */
   readonly squatted?: true;
-  /** The untrusted user who owns an ancestor of the path in a directory such as `/tmp`, if any. */
+  /**
+   * Set if an untrusted user owns one of the path's parent directories inside a world-writable directory such as
+   * `/tmp`. It identifies that user.
+   */
   readonly parentSquatter?: { readonly uid: number; readonly owner: string };
 }
 
@@ -73,12 +82,16 @@ export interface DanglingLink {
   readonly link: true;
   /** Whether the link was followed and its target is missing. */
   readonly followed?: true;
-  /** The untrusted user who owns the link or one of its ancestors in a directory such as `/tmp`, if any. */
+  /**
+   * Set if an untrusted user owns the link, or one of its parent directories, inside a world-writable directory such as
+   * `/tmp`. It identifies that user.
+   */
   readonly squatter?: Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 }
 
 /**
- * The shared query for the metadata and hashes of paths. All kinds that need only these facts are read in one script.
+ * Queries the metadata and hashes of paths. Several resource types share this query, so that one script reads all their
+ * paths.
  */
 export const pathsQuery: SharedFactQuery<PathFacts | DanglingLink, PathQueryKey> = {
   buildScript: (subjects) => buildPathsScript(subjects, true),
@@ -108,8 +121,8 @@ export function buildPathsScript(subjects: readonly PathQueryKey[], hash: boolea
 }
 
 /**
- * Splits paths into groups that share a process. A path that contains a newline gets its own group, because hash tools
- * print such names differently.
+ * Splits paths into groups that are each passed to a single command. A path that contains a newline is handled on its
+ * own, because hash tools print such names differently.
  */
 function groupSubjects(subjects: readonly PathQueryKey[]): readonly (readonly PathQueryKey[])[] {
   const groups: PathQueryKey[][] = [];
@@ -127,11 +140,11 @@ function groupSubjects(subjects: readonly PathQueryKey[]): readonly (readonly Pa
 }
 
 /**
- * Parses the output of {@link buildPathsScript} for the same subjects and the same value of `hash`.
+ * Parses the output of {@link buildPathsScript}. Pass the same paths and `hash` value that the script was built with.
  *
  * @returns one result per path, in order
- * @throws ResponseError if the output is malformed, which happens if an object appears or disappears during the query or
- *   a tool is missing
+ * @throws ResponseError if the output is malformed, which happens if a file appears or disappears during the query or a
+ *   tool is missing
  */
 export function parsePaths(
   stdout: Buffer,
@@ -147,7 +160,10 @@ export function parsePaths(
 /** The parsed results of a path query, and the output that follows them. */
 export interface PathQueryResults {
   readonly found: readonly ReadResult<PathFacts | DanglingLink>[];
-  /** The results for the paths that were inspected individually. */
+  /**
+   * The results for paths that needed individual safety checks instead of the bulk `stat` call, such as followed
+   * symlinks.
+   */
   readonly apart: ReadonlySet<ReadResult<unknown>>;
   readonly rest: Buffer;
 }
@@ -183,8 +199,8 @@ export function takePaths(
 const hasStat = (kind: unknown): kind is string => typeof kind === "string" && /^[dfno]$/.test(kind);
 
 /**
- * Parses the entry for one path. Returns its type letter, or the complete result if the path was inspected
- * individually.
+ * Parses the output for one path. Returns a letter for the file type, such as `d` or `f`. If the path was inspected
+ * separately from the bulk `stat` call, returns its complete result instead.
  */
 function parseKind(
   word: string,

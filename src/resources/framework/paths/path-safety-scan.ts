@@ -1,10 +1,10 @@
 /**
- * @module Determines which paths must be inspected individually: paths that other users can modify, and links that are
- * followed.
+ * @module Determines which paths need individual checks against symlink attacks: paths that other users can modify, and
+ * links that are followed.
  *
- * One `stat` call covers the ancestors of all paths. If every ancestor of a path belongs to root or the effective user
- * and is not writable by others, no other user can replace the object, so it can be accessed by name. All other paths
- * use the safe walk in `safe-walk.sh`.
+ * One `stat` call covers the parent directories of all paths. A path can be accessed directly if all its parents belong
+ * to root or the effective user and are not writable by others. All other paths are resolved one component at a time by
+ * `safe-walk.sh`.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -40,8 +40,8 @@ function listAncestors(paths: readonly string[]): readonly string[] {
 }
 
 /**
- * Defines the shell function `c3x_inspect_path PATH`, which is documented in `inspect-path.sh`. Include it after
- * `walkFunctions` and `safetyCheckFunctions`.
+ * Defines the shell function `c3x_inspect_path PATH`, which safely reads the metadata of a single path. Include it
+ * after `walkFunctions` and `safetyCheckFunctions`.
  */
 export const inspectPathFunction: Script = registerFragment(
   lines([squattingCheckFunctions, raw(inspectPathLibrary)]),

@@ -8,7 +8,10 @@ export interface RemoveFileOptions {
    * kept.
    */
   readonly follow: boolean;
-  /** The size in bytes that the file must still have, or else the script fails. If unset, the size is not checked. */
+  /**
+   * The expected file size in bytes. If the actual size differs, the script fails without removing the file. If unset,
+   * the size is not checked.
+   */
   readonly size?: number;
 }
 

@@ -17,7 +17,8 @@ import type { OptionalSetting } from "./path-query-key.ts";
 /**
  * Declares the `path` setting of a resource type that is identified by an absolute path.
  *
- * @template N the names of the other settings that the `occupies` callback reads, such as `"follow"`
+ * @param occupies describes the file type that the step needs at the path, so that conflicting steps can be detected
+ * @template N the names of the other settings that `occupies` reads, such as `"follow"`
  */
 export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
   string({
@@ -42,21 +43,21 @@ export const normalizeSlashes = (path: string): string => path.replace(/\/+/g, "
 
 type RequestWithPathSetting = { readonly settings: { readonly path: string } };
 
-/** The `occupies.lock` hook for kinds whose steps must not change the same path concurrently. */
+/** Returns the `path` setting as a lock key, so that two steps never change the same path concurrently. */
 export const pathLock = ({ settings }: RequestWithPathSetting): string => settings.path;
 
-/** The `occupies.id` hooks for kinds whose objects are identified by the `path` setting. */
+/** Uses the `path` setting as the resource ID. */
 export const pathId = {
   from: ["path"],
   format: pathLock,
 } as const;
 
-/** The `import` hooks for kinds whose import ID is the path. */
+/** The import hook for resource types whose import ID is a path. */
 export const pathImport = { parse: ({ id }: { readonly id: string }) => ({ path: id }) };
 
 /** Facts about a directory whose configured path may contain symbolic links. */
 export interface ResolvedDirectory {
-  /** The path without symbolic links; undefined if the directory does not exist. */
+  /** The path with all symbolic links resolved, or undefined if the directory does not exist. */
   readonly realPath?: string | undefined;
 }
 
@@ -94,13 +95,14 @@ export const fileMode = (defaultMode: string) =>
       isOctalMode(mode)
         ? ambiguousModeProblem(mode, show)
         : `must be octal permission bits such as "0644"${show(`, not "${mode}"`)}`,
-    // Conflict detection also compares settings that failed validation.
+    // Check the format first, because this function is also called with invalid modes when steps are compared for
+    // conflicts.
     equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
   });
 
 /**
- * The options shared by `owner` and `group`. Only `root` and ID 0 are equivalent on every host, so other names must be
- * resolved there.
+ * The schema options shared by `owner` and `group`. Only `root` and ID 0 are treated as equivalent, because other names
+ * can map to different IDs on each host.
  */
 const principalSetting = {
   optional: true,
@@ -188,7 +190,10 @@ function observePrincipal(prior: unknown, name: string, id: number): string {
   return name === "UNKNOWN" ? String(id) : name;
 }
 
-/** Returns the configured owner and group as requirements. ID 0 is omitted because it exists on every host. */
+/**
+ * Returns the configured owner and group, so that the plan can check that they exist on the host. ID 0 is omitted
+ * because it always exists.
+ */
 export function requireOwnerAndGroup(settings: MetadataSettings): readonly AccountRequirement[] {
   const need = (type: "user" | "group", attribute: "owner" | "group"): readonly AccountRequirement[] => {
     const name = definiteValue(settings[attribute]);
@@ -206,15 +211,19 @@ export const matchesPrincipal = (wanted: string, name: string, id: number): bool
 
 /** A pending change to the mode, owner or group of an object. */
 export interface MetadataChange {
-  /** The effect of the change, as an OPERATION argument of `c3x_is_safe_to`. */
+  /**
+   * The type of change, as returned by {@link classifyOperation}. A check on the host uses it to decide whether the
+   * change is safe.
+   */
   readonly operation: string;
   /** Returns the script that applies the change to the object at a path. */
   readonly at: (path: string | Script) => Script;
 }
 
 /**
- * Classifies a change of owner, group and mode as an OPERATION argument of `c3x_is_safe_to`. Giving an object to root
- * does not count as a transfer, because root already has full access.
+ * Classifies a change for the `c3x_is_safe_to` security check: `give` for a new owner or group, `open:MODE` for a new
+ * mode, and `touch` otherwise. Changing the owner to root does not count as `give`, because root already has full
+ * access.
  *
  * @param mode the new mode in octal
  */

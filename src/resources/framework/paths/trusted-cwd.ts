@@ -6,12 +6,12 @@ import { posix } from "node:path";
 import { quote } from "../../../host/shell/script.ts";
 
 /**
- * Returns shell code that exits with status 126 if the path passes through another user's entry in a directory such as
- * `/tmp` (see `untrusted-owner.ts`). Like `cd`, it removes `..` lexically and then follows links. It only starts a process if
- * the path contains a link or a sticky directory.
+ * Returns shell code that exits with status 126 if the working directory is under a path that another user owns in a
+ * world-writable directory such as `/tmp`. Like `cd`, it removes `..` lexically and then follows links. It starts a
+ * process only if the path contains a link or a sticky directory.
  *
- * @param user the user whose entries are accepted in addition to root's. Defaults to the effective user.
- * @param onFailure the shell command that ends the script instead of `exit 126`
+ * @param user the user who is trusted in addition to root. Defaults to the effective user.
+ * @param onFailure the shell command to run instead of `exit 126`
  */
 export const requireTrustedCwd = (
   cwd: string,

@@ -1,7 +1,7 @@
 /**
- * @module Refuses a path that users other than root and the effective user can modify, before a tool opens it by name.
- * Each check runs in a subshell and fails with the path and a reason. It covers one path and its ancestors. If the tool
- * also uses the files below a directory, use `trusted-tree.ts`.
+ * @module Verifies that only root and the effective user can modify a path and its parent directories, before a tool
+ * opens that path. Each check runs in a subshell and reports the path and the reason if it fails. To check the contents
+ * of a directory as well, use `trusted-tree.ts`.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { enterParent, exitOnRefusal } from "../../../host/shell/walk/safe-walk.ts";

@@ -8,8 +8,9 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import trustedTreeLibrary from "./trusted-tree.sh";
 
 /**
- * Defines `c3x_require_trusted PATH…`, `c3x_require_trusted_tree PATH…` and `c3x_require_trusted_list CHECK`. Each fails with a
- * message if a user other than root and the effective user can modify one of the objects. `trusted-tree.sh` has the details.
+ * Defines the shell functions `c3x_require_trusted`, `c3x_require_trusted_tree` and `c3x_require_trusted_list`. Each
+ * fails with a message unless the given paths can be modified only by root and the effective user. See
+ * `trusted-tree.sh` for details.
  */
 export const trustChecks: Script = raw(trustedTreeLibrary);
 

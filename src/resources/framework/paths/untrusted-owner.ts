@@ -51,10 +51,10 @@ export function describeUntrustedEntry(
 }
 
 /**
- * Returns a refusal if an untrusted user owns the object or one of its ancestors, or undefined if the step may use the
- * object.
+ * Returns an error if an untrusted user may have pre-created the path or one of its parents in a directory such as
+ * `/tmp`. Returns undefined if the path is safe to use.
  *
- * @param owner the user name or UID that the step sets as the owner
+ * @param owner the user name or UID that the step sets as the owner. That user is trusted.
  * @param ownerSetting the name of that setting, for the message
  */
 export function refuseUntrustedEntry(
@@ -74,8 +74,9 @@ export function refuseUntrustedEntry(
 }
 
 /**
- * Like {@link refuseUntrustedEntry}, but for a step that writes a file. If `owner` is set, only the parent directories
- * are checked, because another user's file would be replaced rather than reused. An unknown `owner` passes the check.
+ * Returns an error if a step would write to a file that an untrusted user may have pre-created. If `owner` is set, only
+ * the parent directories are checked, because the file itself will be replaced. The check is skipped while `owner` is
+ * unknown.
  */
 export function refuseUntrustedFile(
   path: string,

@@ -29,7 +29,7 @@ import { removeFileAt } from "./remove-file.ts";
 import { exactPrincipals, type MetadataSettings } from "./settings.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "./write-settings.ts";
 
-/** The settings of a kind that manages a whole file, in a plan or in the state. */
+/** The planned or stored settings of a step that manages an entire file, such as `file` or `download`. */
 type WholeFileSettings = {
   readonly path: string;
   readonly follow?: MaybeUnknown<boolean>;
@@ -53,7 +53,7 @@ export function hasDesiredHash(
 /** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
 export const computeSha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
-/** Information about a file's content that a follow-up query has fetched. */
+/** The content or line count of a file, which a second query fetches after the file's hash has been read. */
 export interface FetchedContent {
   readonly content?: Buffer;
   /** The number of lines in the file, if its content was not downloaded. */
@@ -79,8 +79,8 @@ export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
   facts.kind === "file" && !(facts.link && !shouldFollowLink(settings));
 
 /**
- * Describes the object at the path if it is not a regular file. Without `follow`, a symbolic link is not reported
- * because it will be replaced.
+ * Returns a message such as `/srv/web is a directory` if the path is not a regular file. A symbolic link is reported
+ * only if `follow` is set, because it is otherwise replaced.
  */
 export function describeNonFile(path: string, settings: PathSettings, facts: FileFacts): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
@@ -92,8 +92,8 @@ export function describeNonFile(path: string, settings: PathSettings, facts: Fil
 type PathErrorBuilder = (problem: string, cause?: FailureCause) => Refusal;
 
 /**
- * Returns the `read` hooks, except `values`, for a kind that manages a whole file. The facts for a missing file are
- * null.
+ * Returns the common `read` hooks for resource types that manage an entire file, such as `file` and `download`. The
+ * caller must add the `values` hook. A missing file is represented as null.
  *
  * @param refuse builds the apply error from a problem such as `/etc/motd is not readable`
  */
@@ -136,7 +136,10 @@ const refuseRemoval = (problem: string): Refusal => ({
   detail: `On the host, ${problem}.`,
 });
 
-/** The `plan.check` hook for a kind that manages a whole file. */
+/**
+ * Runs the plan-time checks for a step that manages an entire file. It reports a wrong file type at the path, SSH
+ * lockout risks, other hard links and unsafe in-place writes.
+ */
 export function checkWholeFile({
   planned,
   facts,
@@ -157,8 +160,8 @@ export function checkWholeFile({
 }
 
 /**
- * The `delete` hook for a kind that manages a whole file. If another type of object has replaced the file, that object
- * is kept.
+ * Returns the operations that delete a managed file when its step is destroyed. If the file has been replaced by
+ * something else, such as a directory, nothing is deleted.
  */
 export function deleteWholeFile({
   prior,
@@ -169,7 +172,8 @@ export function deleteWholeFile({
 }): readonly Operation[] {
   if (facts?.kind !== "file" || !isFile(facts, prior)) return [];
   const remove = removeFileAt(prior.path, { follow: facts.link });
-  // A link may now lead to a file that Conn3x never wrote, so its target is only deleted if it has the applied content.
+  // The symlink may now point to a file that Conn3x never wrote, so delete the target only if its content matches the
+  // last apply.
   const isWritten =
     !facts.link ||
     prior.secret_intact === true ||

@@ -1,6 +1,6 @@
 /**
- * @module Settings and plan checks for kinds that write files, covering validation, backups, symbolic links and
- * in-place writes.
+ * @module Settings and plan-time checks for resource types that write files. They cover validation, backups, symbolic
+ * links and in-place writes.
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -51,7 +51,9 @@ export const unsafeWrite = bool({
 
 type InPlaceWriteSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
 
-/** Returns a warning if a file has other hard links, because replacing the file only updates one of its names. */
+/**
+ * Returns a warning if a file has other hard links, because those links keep the old content when the file is replaced.
+ */
 export function warnAboutHardLinks(settings: InPlaceWriteSettings, names: number): readonly Diagnostic[] {
   if (names < 2 || settings.unsafe_write === true) return [];
   return [

@@ -1,5 +1,5 @@
 /**
- * @module Checks an object's requirements during planning, so that a missing user or a full disk is reported before any
+ * @module Checks a step's prerequisites during planning, so that a missing user or a full disk is reported before any
  * change is made (rule P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -10,7 +10,10 @@ import type { ReadResult } from "../fact-query.ts";
 import type { AccountRequirement, PlanContext, Requirement } from "../kind.ts";
 import type { RequirementFacts } from "./facts.ts";
 
-/** The content size in bytes below which checking for free disk space is not worth a query. */
+/**
+ * The minimum file size in bytes for which the plan checks free disk space. For smaller files, the extra query is not
+ * worthwhile.
+ */
 export const spaceCheckThreshold = 1024 * 1024;
 
 /** Marks a required user or group as optional, so that a plan reports at most a warning if it is missing. */
@@ -52,7 +55,7 @@ export function reportUnmetRequirement<F>(
       need.name,
       plannedNames.flatMap((names) => [...names]),
     ) ?? facts.nearest;
-  // A package or command may create the account, so only a likely typo deserves a warning in that case.
+  // A package or command may still create the account during the apply, so warn only if the name looks like a typo.
   const mayBeRight = othersChange || need.optional === true;
   if (mayBeRight && suggestedName === undefined) return [];
   const advice =

@@ -7,21 +7,21 @@ import needsLibrary from "./facts.sh";
 
 export type RequirementFacts =
   /**
-   * `nearest` is the most similar existing name if the name is missing, or the account's name if a numeric ID was
-   * given.
+   * If the user or group does not exist, `nearest` is the most similar existing name. If a numeric ID was given, it is
+   * the name for that ID.
    */
   | { readonly type: "user" | "group"; readonly exists: boolean; readonly nearest?: string }
   /** `bytes` is the free space, including blocks that are reserved for root. */
   | { readonly type: "space"; readonly bytes: number };
 
-/** The name of a user or group, or the path of a file that needs space. */
+/** The item to check on the host: a user name, a group name, or the path of a file that needs disk space. */
 export type RequirementQueryKey = { readonly type: RequirementFacts["type"]; readonly name: string };
 
 const kinds = ["user", "group", "space"] as const;
 
-/** The query that checks requirements. It takes a {@link RequirementQueryKey} instead of a step's settings. */
+/** Queries a host for the users, groups and free disk space that steps require. */
 export const requirementsQuery: FactQuery<RequirementFacts, RequirementQueryKey> = {
-  // The cast is safe because callers pass a requirement here instead of a step's settings.
+  // The cast is safe because callers of this query always pass a {@link RequirementQueryKey}.
   subject: (need) => need as RequirementQueryKey,
   buildScript: buildRequirementsScript,
   parse: parseRequirements,
