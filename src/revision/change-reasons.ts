@@ -1,4 +1,4 @@
-/** @module Builds the structured reasons for an update or replacement. */
+/** @module Builds the reasons that a plan shows for updating or replacing a resource, such as an edit or drift. */
 
 import { isWhollyKnown } from "../values/nested-values.ts";
 import type { Path } from "../values/path.ts";
@@ -6,7 +6,10 @@ import type { BlockSchema } from "../values/schema/schema.ts";
 import { getRootName, type ObjectComparison } from "./object-comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
 
-/** Groups the paths that force a replacement into `identity`, `triggers` and `cannot_update` reasons. */
+/**
+ * Groups the attributes that force a replacement by cause: the attribute identifies the resource (`identity`), is a
+ * trigger (`triggers`), or cannot be updated in place (`cannot_update`).
+ */
 export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): readonly Reason[] {
   const classifyPath = (path: Path): Reason["kind"] => {
     const name = getRootName(path);
@@ -18,8 +21,8 @@ export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): rea
 }
 
 /**
- * Builds the plan reasons for dependencies that are updated or replaced. Replacements are listed first because they are
- * more significant.
+ * Builds the reasons to show in the plan when a resource changes because its dependencies are updated or replaced.
+ * Replaced dependencies are listed first.
  */
 export function dependencyReasons(dependencies: readonly DependencyChange[]): readonly Reason[] {
   const addressesWithAction = (action: DependencyChange["action"]) =>
@@ -59,8 +62,8 @@ export function updateReasons(
 }
 
 /**
- * Flags the plan reasons of a freshly imported instance, so that the plan attributes its differences to the import
- * instead of to configuration edits.
+ * Marks the reasons for a change as caused by an import, so that the plan does not describe a newly imported resource's
+ * differences as configuration edits.
  */
 export const markAsImported = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.map((reason) =>

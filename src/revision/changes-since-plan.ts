@@ -1,4 +1,4 @@
-/** @module Detects whether an object has changed on its host between the plan and the apply (rule P5). */
+/** @module Detects whether a resource was changed on its host between the plan and the apply (rule P5). */
 
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
@@ -8,13 +8,15 @@ import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";
 import type { ObjectFields } from "./proposed-object.ts";
 
-/** The versions of an object that are compared to detect changes since the plan. */
+/**
+ * The prior, planned and current attributes of a resource, which the apply compares to detect changes since the plan.
+ */
 export interface PlanAndApplySnapshots {
-  /** The object as it was read during planning. */
+  /** The resource's attributes as they were read from the host during planning. */
   readonly prior: ObjectFields;
-  /** The planned object, or undefined if the object is deleted, including as part of a replacement. */
+  /** The resource's planned attributes, or undefined if it is being deleted, including as part of a replacement. */
   readonly planned: ObjectFields | undefined;
-  /** The current object, or undefined if it no longer exists on the host. */
+  /** The resource's attributes at apply time, or undefined if it no longer exists on the host. */
   readonly now: ObjectFields | undefined;
 }
 
@@ -50,9 +52,9 @@ export function findChangesSincePlan(
 }
 
 /**
- * Checks whether a placeholder such as `(other content, 6 bytes)` could stand for the planned file content, by
- * comparing sizes. If the resource type has a content hash attribute, the size check is skipped because the caller
- * compares the hash.
+ * Checks whether a placeholder for hidden file content, such as `(other content, 6 bytes)`, matches the size of the
+ * planned content. Always accepts the placeholder if the resource type has a content hash, because the caller compares
+ * that instead.
  */
 function canPlaceholderMatchPlan(
   { attributes }: BlockSchema,

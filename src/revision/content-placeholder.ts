@@ -4,11 +4,11 @@
  */
 import type { Value } from "../values/value.ts";
 
-/** Returns the placeholder for content of the given size, such as `(other content, 6 bytes, 3 lines)`. */
+/** Returns the text that is shown in place of hidden file content, such as `(other content, 6 bytes, 3 lines)`. */
 export const formatContentPlaceholder = (bytes: number, lines?: number): string =>
   `(other content, ${bytes} bytes${lines === undefined ? "" : `, ${lines} ${lines === 1 ? "line" : "lines"}`})`;
 
-/** Returns the placeholder for the given content. Lines are counted in the same way as by `wc -l` on a host. */
+/** Returns the size summary that is shown in place of hidden file content. Lines are counted as `wc -l` counts them. */
 export const toContentPlaceholder = (content: Buffer): string =>
   formatContentPlaceholder(content.length, content.toString("latin1").split("\n").length - 1);
 

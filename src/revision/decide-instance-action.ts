@@ -1,6 +1,6 @@
 /**
- * @module Plans one instance. It computes the planned object, the action and its reasons, and whether the revision is
- * kept. The functions are pure and are shared by all engines.
+ * @module Plans one resource instance: its new attributes, the action and its reasons, and whether it gets a new
+ * `revision`, which triggers handlers. These pure functions are used with both OpenTofu and the embedded engine.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
@@ -28,8 +28,8 @@ import {
 export interface PlannableKind {
   readonly type: string;
   /**
-   * Whether the resource type manages an object (`step`) or runs something, like a handler (`action`). An action's
-   * `revision` changes only when it runs.
+   * Whether the resource type manages something on the host, such as a file (`step`), or runs a task, such as a service
+   * restart (`action`). An action's `revision` attribute changes only when it runs.
    */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
@@ -49,50 +49,50 @@ export interface ChangeHookInput extends ChangeContext {
 }
 
 /**
- * The configuration edits and dependency changes that may have caused a change to an instance. They are passed to the
- * resource type's implementation during both plan and apply (rule X5).
+ * The configuration edits and dependency changes behind a planned change. The resource type's hooks receive them during
+ * both plan and apply (rule X5).
  */
 export interface ChangeContext {
   /** The edits to the configuration since the last apply. */
   readonly changes: readonly SettingChange[];
   /**
-   * The referenced instances that the plan updates or replaces, sorted by address (rule X4). Only the embedded engine
-   * provides them.
+   * The dependencies that the plan updates or replaces, sorted by address (rule X4). Empty when running under OpenTofu
+   * or Terraform, which do not pass this information to providers.
    */
   readonly dependencies: readonly DependencyChange[];
 }
 
-/** The data from which {@link decide} plans one instance. */
+/** The configuration and prior state that {@link decide} needs to plan one resource instance. */
 export interface PlanDecisionInput {
-  /** The configured object, in which unset attributes are null. */
+  /** The resource's configuration. Unset attributes are null. */
   readonly config: Value;
-  /** The refreshed object, including any drift. It is null if the instance is not in the state. */
+  /** The resource's refreshed state, including any drift. Null if the resource is not in the state. */
   readonly prior: Value;
-  /** The object as it was last applied. It is null if there is no prior object. */
+  /** The resource's attributes after the last apply, without later drift. Null if the resource is not in the state. */
   readonly lastApplied: Value;
   /**
-   * Whether an earlier update was interrupted. If so, the instance gets a new `revision` even if the host is already in
-   * the desired state, so that its handlers still run.
+   * Whether an earlier update was interrupted. If so, the resource counts as changed even if the host is already in the
+   * desired state, so that the handlers it notifies still run.
    */
   readonly unsettled?: boolean;
   /**
-   * The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. See
-   * `AttributeOptions.fits`.
+   * The actual values found at the last refresh for settings that accept a pattern, such as the installed package
+   * version for `"1.*"`. See `AttributeOptions.fits`.
    */
   readonly exact?: ReadonlyMap<string, string>;
   /** Whether the instance was imported and has not been applied since. */
   readonly imported?: boolean;
-  /** The dependencies that the plan updates or replaces. Only the embedded engine provides them. */
+  /** The dependencies that the plan updates or replaces. Not available when running under OpenTofu or Terraform. */
   readonly dependencies?: readonly DependencyChange[];
-  /** The paths that are sensitive in addition to those that the schema marks. */
+  /** Additional attribute paths to treat as sensitive, beyond those marked in the schema. */
   readonly sensitive?: readonly Path[];
-  /** Whether the instance now targets a different host from the one on which the prior object was read. */
+  /** Whether the resource now targets a different host than the one recorded in its prior state. */
   readonly elsewhere?: boolean;
   /** The edits to write-only settings, whose values are neither stored nor planned. */
   readonly writeOnlyEdits?: readonly PropertyChange[];
   /**
-   * The names of write-only settings that were edited without changing the secret itself. The same value only moved to
-   * or from another setting, so the host needs no change.
+   * The names of write-only settings whose secret was only moved to or from another setting. The value is the same, so
+   * the host does not need to change.
    */
   readonly sameSecrets?: ReadonlySet<string>;
 }
@@ -104,10 +104,9 @@ export interface PlanDecisionResult {
 }
 
 /**
- * Plans an instance that is in the configuration. Use {@link decideDelete} for an instance that has been removed from
- * it.
- *
- * @throws RangeError if the kind's `changed` hook returns an invalid action
+ * Plans a create, update, replacement or no-op for a configured resource instance. For an instance that was removed
+ * from the configuration, use {@link decideDelete}.
+ * @throws RangeError if the resource type's `changed` hook returns an invalid action
  */
 export function decide(kind: PlannableKind, input: PlanDecisionInput): PlanDecisionResult {
   const config = getFields(input.config)!;
@@ -210,8 +209,8 @@ function decideExisting(
   if (action === "none") {
     return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
   }
-  // A handler can rerun as an in-place update instead of a replacement. Its `plan` hook requests this by
-  // making `revision` unknown.
+  // Handlers normally run by being replaced. A handler's `plan` hook can instead request a run as an in-place update,
+  // by marking the `revision` attribute as unknown.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =
     action === "replace" ||
@@ -242,8 +241,8 @@ function collectReasons(
   { requiresReplace, others, unsettled, imported }: ChangeReasonInputs,
 ): readonly Reason[] {
   const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
-  // If the `changed` hook requested the replacement, `revision` is reported to the engine as the attribute that forces
-  // it. Show the user the edited settings instead, because they are the real cause.
+  // When a resource type's `changed` hook requests a replacement, OpenTofu is told that the internal `revision`
+  // attribute forces it. Show the user the edited settings instead, because they are the real cause.
   const byEdits =
     comparison.edits.length > 0 && requiresReplace.every((path) => getRootName(path) === "revision");
   const paths = byEdits ? comparison.edits.map(({ path }) => path) : requiresReplace;

@@ -1,18 +1,16 @@
-/**
- * @module Annotates a planned change with the addresses of the dependencies that caused it (rule X4). All engines share
- * this logic.
- */
+/** @module Annotates a planned change with the addresses of the dependencies that caused it (rule X4). */
 import { compareText } from "../values/set-order.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
 
-/** An instance that another instance refers to, together with its planned decision. */
+/** A resource instance that another resource depends on, and the change that is planned for it. */
 export interface ReferencedInstance {
   readonly address: string;
   readonly decision: Decision;
 }
 
 /**
- * The instances that an instance's configuration refers to, either directly or through local values and module inputs.
+ * The dependencies of a resource instance, whether it refers to them directly or through local values and module
+ * inputs.
  */
 export interface InstanceReferences {
   /** The referenced instances that are updated or replaced. */
@@ -20,7 +18,7 @@ export interface InstanceReferences {
   all(): readonly ReferencedInstance[];
 }
 
-/** The kinds of reason that are caused by a change to a referenced instance. */
+/** The reasons for a planned change that can be traced back to a change in a dependency. */
 const dependencyReasonKinds: ReadonlySet<Reason["kind"]> = new Set([
   "triggers",
   "unknown_input",
@@ -33,8 +31,8 @@ export const isChanging = ({ decision: { action } }: Pick<ReferencedInstance, "d
   action === "update" || action === "replace";
 
 /**
- * Annotates the reasons for a planned change with the addresses of the dependencies that caused it. If no dependency
- * did, the decision is returned unchanged.
+ * Adds the addresses of the dependencies that caused a planned change to its reasons. Returns `decision` unchanged if
+ * the change was not caused by a dependency.
  */
 export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
   if (isHandler && isNew({ decision })) return withHandlerReason(decision, references.all());
@@ -67,8 +65,8 @@ const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "deci
   action === "create" && reasons.some(({ kind }) => kind === "create");
 
 /**
- * Checks whether an object is recreated because it was deleted or its host was rebuilt. A recreated object gets a new
- * revision.
+ * Checks whether a resource will be recreated because it was deleted outside Conn3x or its host was rebuilt. This
+ * counts as a change for the resources that depend on it.
  */
 const isRecreated = ({ decision: { action, reasons } }: ReferencedInstance): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "gone");

@@ -1,9 +1,7 @@
 /**
- * @module Determines whether Conn3x reverts drift in a setting or treats the setting as externally managed (rules D1–D6).
- *
- * For an externally managed setting, the observed value replaces the configured value before anything is compared or
- * written. If the setting were only skipped in the comparison, an update to another setting would write its configured
- * value.
+ * @module Decides whether drift in a setting is reverted or left alone, as with `drift.ignore` (rules D1–D6).
+ * If drift is left alone, the value on the host replaces the configured value before planning. Merely skipping the
+ * comparison would not be enough, because an update to another setting would then overwrite the value on the host.
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -24,16 +22,16 @@ import { isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 
-/** The settings of an instance's `drift` block. */
+/** The settings of a resource's `drift` block, which controls whether changes made outside Conn3x are reverted. */
 export interface DriftPolicy {
   readonly mode: DriftMode;
-  /** The names of the externally managed attributes. */
+  /** The names of the settings whose drift is never reverted, similar to `ignore_changes`. */
   readonly ignore: ReadonlySet<string>;
 }
 
 const defaultDriftPolicy: DriftPolicy = { mode: "enabled", ignore: new Set() };
 
-/** Reads the `drift` block of an object. If the block is absent or unknown, Conn3x manages every setting. */
+/** Parses a resource's `drift` block. If the block is absent or unknown, the default is to revert all drift. */
 export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
   const block = object.get("drift");
   const plain = block === undefined ? null : toPlain(block);
@@ -45,21 +43,20 @@ export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
   };
 }
 
-/** The configuration that is used for planning, in which externally managed settings have their observed values. */
+/** The configuration to plan with. Settings whose drift is ignored are set to their current values on the host. */
 export interface EffectiveConfig {
   readonly config: ObjectFields;
-  /** The externally managed settings, whose observed values are kept. */
+  /** The names of the settings that keep their current values on the host because their drift is not reverted. */
   readonly externallyManaged: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
- * Returns a copy of the configuration in which externally managed settings have their observed values. The arguments
- * are not modified.
- *
- * @param prior the observed object, or undefined for a new object, which is created with the configured values
- * @param applied the object as it was last applied
- * @param rewritten the write-only settings that were edited
+ * Returns a copy of the configuration in which settings whose drift is ignored are set to their current values on the
+ * host.
+ * @param prior the refreshed state, or undefined for a new resource, which always uses the configured values
+ * @param applied the resource's attributes after the last apply
+ * @param rewritten the names of the write-only settings that were edited
  */
 export function substituteIgnoredSettings(
   schema: BlockSchema,
@@ -72,7 +69,8 @@ export function substituteIgnoredSettings(
   if (prior === undefined || applied === undefined)
     return { config, externallyManaged: new Set(), diagnostics: [] };
   const warned = mode === "warn" ? findUneditedDrift(schema, config, prior, applied, rewritten) : [];
-  // OpenTofu only accepts the prior value in place of a configured value if neither of them is null.
+  // Skip settings whose configured or prior value is null. OpenTofu lets a provider plan the prior value instead of the
+  // configured one only if both are set.
   const externallyManaged = [...ignore, ...warned, ...findPlaceholderSettings(schema, config, prior)].filter(
     (name) =>
       !isNull(config.get(name)!) &&
@@ -120,13 +118,13 @@ export function findExternallyManagedSettings(
   const intactAttributes = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
   const isLeftAsObserved = (name: string) => {
     const value = planned.get(name)!;
-    // This attribute is true if a write-only secret has not drifted. There is then no drift to preserve, and the apply
-    // must remain free to write a new secret.
+    // For a write-only secret, a separate boolean attribute records that the host still has the right value. If it is
+    // true, there is no drift to preserve, so the apply may write a new secret.
     if (value.data === true && intactAttributes.has(name)) return false;
     return mode === "warn" && !isNull(value) && valuesEqual(value, prior.get(name)!);
   };
-  // Detect edited settings separately, because an edit must be applied even if derived attributes, such as a hash, stay
-  // the same.
+  // Check whether the user edited a setting. An edit must be applied even if the attributes computed from it, such as a
+  // content hash, stay the same.
   const isEdited = (name: string) => {
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);

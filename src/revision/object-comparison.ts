@@ -1,6 +1,6 @@
 /**
- * @module Compares the configured, last applied, observed and planned versions of an object in order to separate edits
- * from drift.
+ * @module Compares a resource's configured, last applied, refreshed and planned values to distinguish configuration
+ * edits from drift.
  */
 
 import { at, type Path } from "../values/path.ts";
@@ -12,36 +12,42 @@ import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./prop
 import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";
 
-/** The configured, observed (`prior`), last applied and planned versions of one object. */
+/** The configured, refreshed (`prior`), last applied and planned values of one resource. */
 export interface ObjectComparisonInput {
   readonly config: ObjectFields;
   readonly prior: ObjectFields;
   readonly applied: ObjectFields;
   readonly planned: ObjectFields;
-  /** The externally managed settings, which never count as edits. */
+  /** The settings whose drift is ignored. Differences in them are never reported as configuration edits. */
   readonly externallyManaged: ReadonlySet<string>;
-  /** The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. */
+  /**
+   * The actual values found at the last refresh for settings that accept a pattern, such as the installed package
+   * version for `"1.*"`.
+   */
   readonly exact?: ReadonlyMap<string, string>;
   /**
    * The edits to write-only settings. They are passed separately because write-only values are not in the state or the
    * plan.
    */
   readonly writeOnlyEdits?: readonly PropertyChange[];
-  /** The edited write-only settings whose edits have no effect on the host. */
+  /**
+   * The write-only settings whose secret was only moved to or from another setting, so the host does not need to
+   * change.
+   */
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
 export interface ObjectComparison {
-  /** The differences between the last applied object and the configuration. */
+  /** The edits to the resource's configuration since the last apply. */
   readonly edits: readonly PropertyChange[];
-  /** The differences between the last applied object and the object observed on the host. */
+  /** The changes that were made on the host, outside Conn3x, since the last apply. */
   readonly drift: readonly PropertyChange[];
   /**
-   * The settings whose value is unchanged but whose derived attribute changed since the last apply. For example,
-   * `source` still names the same file, but the file's hash is different.
+   * The settings that refer to content that has changed since the last apply. For example, `source` still names the
+   * same file, but the file's hash is different.
    */
   readonly indirectEdits: readonly Path[];
-  /** The drift that the planned object reverts. */
+  /** The drifted values that the apply will revert. */
   readonly revertedDrift: readonly PropertyChange[];
   readonly differs: boolean;
   readonly touchesHost: boolean;
@@ -62,8 +68,8 @@ function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
 }
 
 /**
- * Compares the versions of an object and determines whether it needs an update, and whether that update affects the
- * host.
+ * Compares a resource's planned values with its state to determine whether it needs an update, and whether that update
+ * changes the host or only the state.
  */
 export function compareObjects(schema: BlockSchema, objects: ObjectComparisonInput): ObjectComparison {
   const { prior, applied, planned, externallyManaged, writeOnlyEdits = [] } = objects;
@@ -121,8 +127,8 @@ function findEquivalentEdits(
       ? [name]
       : [];
   });
-  // If a write-only secret is unchanged, also ignore changes to its two companion attributes: its drift flag and the
-  // content hash (`twin`) that is stored if the regular variant of the setting is used.
+  // Moving a secret between a write-only setting and its regular counterpart does not change the host. Also ignore the
+  // bookkeeping attributes that change with it: the secret's drift flag and its content hash (`twin`).
   const secretAttributes = [...sameSecrets].flatMap((name) => {
     const { writeOnly, twin } = schema.attributes[name]!;
     return [name, writeOnly, twin].filter((one) => one !== undefined);
@@ -142,8 +148,8 @@ const withPriorValues = (
       );
 
 /**
- * Checks whether the planned value of a derived attribute differs from its last applied value, regardless of the
- * current value on the host.
+ * Checks whether an attribute that is computed from settings, such as a file's content hash, has changed since the last
+ * apply. Drift on the host is not considered.
  */
 const hasDerivedAttributeChanged = (
   schema: BlockSchema,
@@ -159,8 +165,8 @@ const hasDerivedAttributeChanged = (
   );
 
 /**
- * Returns the names of the settings and blocks that are checked for edits. Externally managed settings are excluded. So
- * are unset computed settings, for which any observed value is acceptable.
+ * Returns the names of the settings and blocks to check for configuration edits. It excludes settings whose drift is
+ * ignored, and optional computed settings that are not set.
  */
 function listComparableSettings(
   schema: BlockSchema,
@@ -178,8 +184,8 @@ function listComparableSettings(
 }
 
 /**
- * Finds settings that were edited indirectly, such as a `source` whose path is the same but whose file hash changed. A
- * derived attribute is ignored if any of its inputs was edited directly.
+ * Finds settings that refer to changed content, such as a `source` with the same path but a new file hash. A changed
+ * hash is not reported if a direct edit to a setting already explains it.
  */
 function findIndirectEdits(
   schema: BlockSchema,
@@ -217,7 +223,9 @@ function editTouchesHost(schema: BlockSchema, path: Path): boolean {
   return block.hostEffect !== false && rest.length > 0 && editTouchesHost(block, rest);
 }
 
-/** Returns the name of the top-level attribute or block in a path, or an empty string if the path has none. */
+/**
+ * Returns the top-level attribute or block name in a path, or an empty string if the path does not start with a name.
+ */
 export function getRootName(path: Path): string {
   const first = path[0];
   return first !== undefined && "attribute" in first ? first.attribute : "";

@@ -1,6 +1,6 @@
 /**
- * @module Defines the planned action for one instance and its reasons. These plain data types are shared by all
- * engines, the JSON plan and the renderer.
+ * @module Defines the types that describe the planned action for a resource instance and the reasons for it. They are
+ * used for planning, for the JSON plan and for the terminal output.
  */
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
@@ -15,14 +15,16 @@ export interface PropertyChange {
   readonly after: Value | undefined;
 }
 
-/** A direct dependency of an instance that the same plan updates or replaces. */
+/** A direct dependency that is updated or replaced in the same plan as the resource that depends on it. */
 export interface DependencyChange {
   /** The address of the dependency, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly action: "update" | "replace";
 }
 
-/** The action that a resource type's `changed` hook chooses for an existing object (rule X1). */
+/**
+ * The result of a resource type's `changed` hook: whether to leave, update or replace an existing resource (rule X1).
+ */
 export type ChangeAction = "none" | "update" | "replace";
 
 export type InstancePlanAction = "none" | "create" | "update" | "replace" | "delete";
@@ -32,17 +34,17 @@ export type ChangeReasonKind =
   | "create"
   /** The configuration was edited. */
   | "config"
-  /** The host differs from the last applied object, and the difference is reverted. */
+  /** The resource was changed on the host since the last apply, and the change will be reverted. */
   | "drift"
-  /** The object is no longer on the host. */
+  /** The resource is in the state but no longer exists on the host. */
   | "gone"
   | "dependency_updated"
   | "dependency_replaced"
-  /** A trigger changed or will change. */
+  /** A value in the resource's `triggers` has changed or will change during the apply. */
   | "triggers"
   /** The handler has not run since the steps that notify it last changed. */
   | "pending"
-  /** A setting that identifies the object changed. */
+  /** A setting that identifies the resource, such as a file's `path`, has changed. */
   | "identity"
   | "cannot_update"
   | "last_apply_failed"
@@ -61,35 +63,43 @@ export interface Reason {
   readonly kind: ChangeReasonKind;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];
-  /** Set on a `gone` reason if the host has been replaced by another machine. */
+  /** True if the resource is missing (reason `gone`) because its host was rebuilt or replaced by another machine. */
   readonly rebuilt?: true;
-  /** Set on a `config` or `identity` reason if the difference results from an import instead of an edit. */
+  /**
+   * True if the resource differs from its configuration because it was just imported, not because of an edit. Used only
+   * with the `config` and `identity` reasons.
+   */
   readonly imported?: true;
-  /** Set on a `removed` reason if the step remains, but the instance's key is no longer in its `for_each`. */
+  /**
+   * True if the instance is deleted because its key was removed from the step's `for_each`, while the step itself
+   * remains.
+   */
   readonly keyRemoved?: true;
   /** Set if the instance is deleted because a key was removed from the `for_each` of an enclosing module call. */
   readonly moduleKeyRemoved?: true;
 }
 
-/** The reason why an object is left on its host when its instance is removed. */
+/** The reason why a file, package or other object is left on the host when its resource is destroyed. */
 export type KeepOnHostReason =
   /** The resource type manages nothing on the host, so there is nothing to delete. */
   | "no_object"
   /** The step sets `on_remove = "keep"`. */
   | "on_remove"
-  /** The resource type leaves its objects on the host by default, and `on_remove` does not override that. */
+  /**
+   * By default, destroying a resource of this type leaves the host unchanged, and `on_remove` does not override that.
+   */
   | "default"
   /** The object existed, or may have existed, before Conn3x managed it. */
   | "there_before"
-  /** Another instance also manages the object. */
+  /** Another resource manages the same object on the host, such as the same package. */
   | "shared"
   /** The old and new instance of a replacement manage the same object on the host. */
   | "same_object"
-  /** The object is a directory, and another instance manages a path inside it. */
+  /** The resource is a directory that contains a path managed by another resource. */
   | "managed_contents"
   /** The host is unreachable, and `on_host_gone` is set to "forget". */
   | "host_gone"
-  /** A `removed` block keeps the object. */
+  /** A `removed` block removes the resource from the state without destroying it. */
   | "forgotten";
 
 /**
@@ -106,7 +116,7 @@ export interface Decision {
   readonly action: InstancePlanAction;
   /** The reasons for the action, with the main reason first. The list is empty if the action is `none`. */
   readonly reasons: readonly Reason[];
-  /** The differences between the last applied object and the configuration. */
+  /** The edits to the resource's configuration since the last apply. */
   readonly edits: readonly PropertyChange[];
   /**
    * The changes on the host since the last apply, with the last applied value in `before` and the observed value in
@@ -114,20 +124,23 @@ export interface Decision {
    */
   readonly drift: readonly PropertyChange[];
   /**
-   * Set if planning found that a new object already exists on the host, either in the desired state or with
-   * differences. Such an object is adopted, and is kept when the instance is removed.
+   * Set if the resource to be created already exists on the host, and indicates whether it matches the configuration.
+   * Conn3x adopts such a resource, and leaves it on the host when it is later destroyed.
    */
   readonly found?: "as_wanted" | "different";
   /**
-   * The current values of the existing object that a create will adopt, if known. Attributes that cannot be read from
-   * the host are filled in with their planned values.
+   * The current attributes of a resource that already exists on the host and will be adopted instead of created.
+   * Attributes that cannot be read from the host have their planned values.
    */
   readonly existing?: Value;
-  /** The old and new content of a copied or private file that differs on the host, if the content is known. */
+  /**
+   * The old and new content for a file's diff, if known. Used for copied or private files, whose content is not in the
+   * resource's attributes.
+   */
   readonly contents?: ContentChange;
   /**
-   * A hash of the names of the existing items that creating this resource will remove from the host. It lets the apply
-   * verify that it removes exactly the items that the plan showed.
+   * A hash of the names of everything that creating this resource will delete from the host. The apply uses it to
+   * verify that it deletes only the items shown in the plan.
    */
   readonly removing?: string;
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
@@ -135,13 +148,13 @@ export interface Decision {
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
   /**
-   * Set if a handler runs as an in-place update. Handlers normally run by being replaced, but that requires a remaining
-   * step to trigger the replacement.
+   * True if a handler runs as an in-place update. Handlers normally run by being replaced, but that is not possible
+   * once all the steps that notify them have been removed.
    */
   readonly runs?: true;
   /**
-   * The reason why the object stays on the host after a delete, a replacement, or an update in which `when` becomes
-   * false. It is undefined if the object is removed.
+   * The reason why the resource is left on the host even though it is destroyed, replaced or disabled with
+   * `when = false`. Undefined if it is deleted from the host.
    */
   readonly keeps?: KeepOnHostReason;
   /**

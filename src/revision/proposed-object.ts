@@ -1,6 +1,6 @@
 /**
- * @module Computes the proposed object, which is the planned object before the kind's `plan` hook runs. It consists of
- * the configuration, with unset computed attributes taken from the prior object.
+ * @module Computes a resource's default planned values, which the resource type's `plan` hook can then adjust. They
+ * come from the configuration, or from the prior state for unset computed attributes.
  */
 import { isDeepStrictEqual } from "node:util";
 import { isWhollyKnown } from "../values/nested-values.ts";
@@ -8,7 +8,7 @@ import { toPlain } from "../values/plain-data.ts";
 import { type AttributeSchema, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 
-/** The attributes and blocks of an object, keyed by name. Every name in the schema is present. */
+/** A resource's attributes and nested blocks, keyed by name. The map has an entry for every name in the schema. */
 export type ObjectFields = ReadonlyMap<string, Value>;
 
 /** Returns the attributes and blocks of an object value, or undefined if the value is null. */

@@ -15,20 +15,20 @@ import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = UntypedAttributeDeclarations> = DeclaredAttributeName<S> | Path;
 
-/** The fallback type for a resource type's attribute declarations if they are not known at compile time. */
+/** The fallback schema type, for resource types whose attributes are not known at compile time. */
 type UntypedAttributeDeclarations = Readonly<Record<string, Attribute<Plain>>>;
 
 type DeclaredAttributeName<S> = keyof S & string;
 
 type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
 
-/** The type of the value that a name or path selects. A path may select a value of any type. */
+/** The TypeScript type of the attribute named `T` in schema `S`. If `T` is a nested path, any value is possible. */
 type ValueAtPath<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
 
-/** The type of the value that a name or path selects in a stored object, which never contains unknown values. */
+/** The TypeScript type of the attribute `T` in the state. Unlike a planned value, it can never be unknown. */
 type StoredValueAtPath<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
 
-/** Thrown if a kind's `plan` hook performs an invalid operation. It indicates a bug in the kind. */
+/** Thrown if a resource type's `plan` hook misuses {@link ResourceDiff}. It indicates a bug in that resource type. */
 class PlanLogicError extends Error {
   override readonly name = "PlanLogicError";
 }
@@ -40,26 +40,28 @@ export interface PlanHookResult {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** The schema and objects of the instance that a {@link ResourceDiff} describes. */
+/** The schema, configuration and prior state from which a {@link ResourceDiff} is created. */
 export interface ResourceDiffInput {
   readonly type: string;
   readonly schema: BlockSchema;
   readonly config: ObjectFields;
   readonly prior: ObjectFields | undefined;
-  /** The object as it was last applied, which is `prior` without drift. */
+  /** The resource's attributes after the last apply. Unlike `prior`, they do not include later drift. */
   readonly applied: ObjectFields | undefined;
-  /** The externally managed settings, for which `config` contains the observed values. */
+  /** The settings whose drift is ignored. For these, `config` holds the current values from the host. */
   readonly externallyManaged: ReadonlySet<string>;
-  /** The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. */
+  /**
+   * The actual values found at the last refresh for settings that accept a pattern, such as the installed package
+   * version for `"1.*"`.
+   */
   readonly exact?: ReadonlyMap<string, string>;
 }
 
 /**
- * The difference between the prior and the planned object of one instance, as passed to a kind's `plan` hook. Values
- * are returned as plain data, with `Unknown` for values that are not known yet. Only computed attributes can be set.
- * The hook is not called for a deletion.
- *
- * @template S the declarations of the kind's settings, against which names and values are checked
+ * Gives a resource type's `plan` hook access to the prior and planned values of one instance. Values are returned as
+ * plain data, with `Unknown` for values that are not known yet. Only computed attributes can be set. The hook is not
+ * called for a deletion.
+ * @template S the resource type's schema, which is used to type-check attribute names and values
  */
 export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #type: string;
@@ -73,7 +75,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #forced: Path[] = [];
   readonly #diagnostics: Diagnostic[] = [];
 
-  /** Creates a diff that takes ownership of the proposed object `planned` and modifies it in place. */
+  /** Creates a diff for one resource instance. The `planned` map is not copied, and is modified in place. */
   constructor(instance: ResourceDiffInput, planned: Map<string, Value>) {
     this.#type = instance.type;
     this.#schema = instance.schema;
@@ -86,14 +88,14 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   }
 
   /**
-   * Checks whether a setting is externally managed. If so, the attributes derived from it should also keep their
-   * observed values.
+   * Checks whether drift in a setting is ignored. If so, the caller should also leave any attributes that are computed
+   * from it, such as a content hash, unchanged.
    */
   isIgnored(name: DeclaredAttributeName<S>): boolean {
     return this.#externallyManaged.has(name);
   }
 
-  /** Whether the object is being created, which means that there is no prior object. */
+  /** Whether the resource is being created and therefore has no prior state. */
   get creating(): boolean {
     return this.#prior === undefined;
   }
@@ -108,12 +110,14 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     return this.#plain(this.#config, target) as ValueAtPath<S, T>;
   }
 
-  /** Returns the refreshed value of an attribute, or null if there is no prior object. */
+  /** Returns an attribute's value from the refreshed state, or null if the resource is being created. */
   prior<T extends AttributePath<S>>(target: T): StoredValueAtPath<S, T> {
     return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as StoredValueAtPath<S, T>;
   }
 
-  /** Returns the last applied value of an attribute, without drift, or null if there is no prior object. */
+  /**
+   * Returns an attribute's value after the last apply, ignoring later drift, or null if the resource is being created.
+   */
   lastApplied<T extends AttributePath<S>>(target: T): StoredValueAtPath<S, T> {
     return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as StoredValueAtPath<
       S,
@@ -131,7 +135,10 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     return before === undefined || after === undefined ? before !== after : !valuesEqual(before, after);
   }
 
-  /** Checks whether a setting changes in a way that affects the host. An edit to an equivalent value does not count. */
+  /**
+   * Checks whether a setting changes in a way that affects the host. A change in notation, such as `"644"` to `"0644"`,
+   * does not count.
+   */
   hasEffectiveChange(name: DeclaredAttributeName<S>): boolean {
     if (!this.hasChange(name)) return false;
     const [before, after, attribute] = [

@@ -1,4 +1,7 @@
-/** @module Generates revisions and determines whether a change requires a new one (rules C1–C5). */
+/**
+ * @module Manages the `revision` attribute, a random ID that changes whenever a step changes its host and thereby
+ * triggers handlers (rules C1–C5).
+ */
 import { customAlphabet } from "nanoid";
 import { isElements } from "../values/nested-values.ts";
 import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
@@ -7,14 +10,15 @@ import { valuesEqual } from "../values/value-equality.ts";
 import { getFields, type ObjectFields } from "./proposed-object.ts";
 
 /**
- * Returns a new revision, which consists of 16 hexadecimal characters from the operating system's random number
- * generator.
+ * Returns a new value for a step's `revision` attribute, which triggers handlers. It consists of 16 random hexadecimal
+ * digits.
  */
 export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
 /**
- * Checks whether two objects differ in any attribute that affects the host, including computed attributes (rules C2–C4).
- * Settings with `hostEffect: false` are ignored. An absent block is treated as a block whose settings are all unset.
+ * Checks whether two versions of a resource differ in any attribute that affects the host, including computed
+ * attributes (rules C2–C4). Settings declared with `hostEffect: false` are ignored. A missing block is treated as
+ * empty.
  */
 export function touchesHost(schema: BlockSchema, before: ObjectFields, after: ObjectFields): boolean {
   for (const [name, attribute] of attributeEntries(schema)) {

@@ -1,6 +1,6 @@
 /**
- * @module Converts changed settings to the plain data that a kind receives (rule X3). The kind can read sensitive values,
- * but they are hidden when a change is printed, logged or serialised.
+ * @module Converts changed settings to plain data for a resource type's hooks (rule X3). The hooks can read sensitive
+ * values, but those values are hidden when a change is printed, logged or serialised.
  */
 import { inspect } from "node:util";
 import { isWhollyKnown } from "../values/nested-values.ts";
@@ -9,7 +9,7 @@ import { type Plain, toPlain } from "../values/plain-data.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { PropertyChange } from "./plan-decision.ts";
 
-/** An edit to one setting, in the form that a resource type's hooks receive. */
+/** An edit to one setting, with its old and new values as plain JavaScript data. */
 export interface SettingChange {
   readonly path: Path;
   /** The old value, or undefined if the element was added. */
@@ -28,9 +28,9 @@ export interface SettingChange {
 }
 
 /**
- * Converts property changes to plain data for a kind, and conceals the sensitive values.
- *
- * @param sensitive the paths that are sensitive in addition to those that the schema marks
+ * Converts changed settings to plain data for a resource type's hooks, and hides sensitive values from logs and JSON
+ * output.
+ * @param sensitive additional attribute paths to treat as sensitive, beyond those marked in the schema
  */
 export function toSettingChanges(
   changes: readonly PropertyChange[],

@@ -17,18 +17,18 @@ export function isSkippedByCondition(config: ObjectFields): boolean | undefined 
   return isUnknown(when) ? undefined : when.data === false;
 }
 
-/** Checks whether the last apply skipped a stored instance. */
+/** Checks whether the last apply skipped this resource because its `when` condition was false. */
 export const wasSkipped = (stored: ObjectFields | undefined): boolean =>
   stored?.get("skipped")?.data === true;
 
-/** Checks whether a stored instance has ever been applied to its host. */
+/** Checks whether a resource in the state has ever been applied, rather than always skipped by `when = false`. */
 const wasApplied = (stored: ObjectFields | undefined): boolean =>
   stored !== undefined && (!wasSkipped(stored) || stored.get("applied")?.data === true);
 
 /**
- * Returns the planned object for a skipped instance, which has the configured values and null for computed attributes.
- * An instance that was already skipped keeps its revision. A newly skipped instance gets a new revision because its
- * object is removed from the host.
+ * Returns the planned attributes of a resource that is skipped by `when = false`. Configured values are kept, and
+ * computed attributes are null. A newly skipped resource is removed from the host, so it gets a new `revision`, which
+ * triggers its handlers.
  */
 export function planSkippedFields(
   schema: BlockSchema,

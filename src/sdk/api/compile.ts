@@ -1,4 +1,4 @@
-/** @module Compiles circuits to OpenTofu and Terraform files in memory. */
+/** @module Compiles a Conn3x configuration to OpenTofu or Terraform files, without writing them to disk. */
 import { join } from "node:path";
 import { emitHcl, emitJson, emitTree, loadConfiguration } from "../../compiler/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -23,8 +23,8 @@ export interface CompileResult {
 }
 
 /**
- * Compiles the circuits in a directory and returns the generated files without writing them to disk. Configuration
- * errors are returned as diagnostics and do not reject the promise.
+ * Compiles the Conn3x configuration in a directory and returns the generated files without writing them to disk.
+ * Configuration errors are returned as diagnostics instead of being thrown.
  */
 export async function compile({
   directory = ".",

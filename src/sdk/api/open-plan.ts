@@ -1,4 +1,6 @@
-/** @module Creates a plan with the embedded engine, so that a program can inspect it and decide whether to apply it. */
+/**
+ * @module Creates a plan in-process, without OpenTofu, so that a program can inspect it and decide whether to apply it.
+ */
 
 import type { AnalyzedConfiguration } from "../../analyzers/input/analyzer-input.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
@@ -22,8 +24,8 @@ import { kinds } from "../../resources/index.ts";
 
 export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
   /**
-   * The values of input variables. Strings are interpreted like `-var` arguments, and other values are converted
-   * through JSON.
+   * The values of input variables. Strings are interpreted like `-var` arguments. Other values must be
+   * JSON-serializable.
    */
   readonly variables?: Readonly<Record<string, unknown>>;
   /**
@@ -39,7 +41,9 @@ export interface PlanOptions extends Omit<RunFilterOptions, "skipped"> {
   readonly parallelism?: number;
   /** The time to wait for the state lock, in milliseconds. Defaults to 0. */
   readonly lockTimeout?: number;
-  /** A callback that receives progress events in order. All events of a call are delivered before that call returns. */
+  /**
+   * A callback that receives progress events in order. All events are delivered before `openPlan` or `apply` resolves.
+   */
   readonly events?: EventSink;
   /** A signal that stops the run gracefully. Running operations finish, no new ones start, and the state is saved. */
   readonly signal?: AbortSignal;
@@ -92,7 +96,8 @@ async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
 }
 
 /**
- * Creates a plan and checks it with the configuration's analyzers, which apply to the API just as they do to the CLI.
+ * Creates a plan and runs the configured analyzers (policy checks) on it, so that API users cannot bypass the checks
+ * that the CLI enforces.
  */
 async function openAnalyzedRun(input: AnalyzedConfiguration, options: PlanOptions): Promise<OpenPlan> {
   const { openAnalyzers } = await import("../../analyzers/analyze.ts");

@@ -1,6 +1,6 @@
 /**
- * @module Implements `conn3x plugin test`, which runs the contract tests for kinds and additional fault tests.
- * `scripts/build.mjs` bundles it separately.
+ * @module Implements `conn3x plugin test`, which runs the standard resource lifecycle tests against a plug-in and
+ * checks how it handles failures. `scripts/build.mjs` builds this module as a separate bundle.
  */
 import { basename, resolve } from "node:path";
 import { createProvider } from "../../core/index.ts";
@@ -26,7 +26,7 @@ export interface ConformanceOptions {
   readonly program: string;
   /** The path of the plug-in's `conformance.json`. */
   readonly cases: string;
-  /** The number of seconds for which the idle test leaves the plug-in without a call. */
+  /** How long the plug-in is left idle before a test checks that it still responds, in seconds. */
   readonly silence: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * @module Tests the failure modes that are specific to executable plug-ins: keeping state between calls, malformed
- * input, being killed and long idle periods. The tests replay calls that were recorded during the contract suite.
+ * @module Tests that a plug-in process is stateless and copes with malformed input, being killed and long idle periods.
+ * The tests replay gRPC calls that were recorded during the earlier lifecycle tests.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";

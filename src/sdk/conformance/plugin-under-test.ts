@@ -16,7 +16,7 @@ export interface RecordedCall {
 export class PluginUnderTest {
   /** The successful calls that were made through {@link send}, in order. */
   readonly calls: RecordedCall[] = [];
-  /** The path of a gRPC method. The plug-in is killed the next time that this method is called. */
+  /** If set, the plug-in is killed the next time the gRPC method with this path is called, to simulate a crash. */
   killOnMethod: string | undefined;
 
   constructor(

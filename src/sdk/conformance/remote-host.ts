@@ -1,4 +1,7 @@
-/** @module Runs the contract suite on a remote host, for kinds that are unsafe to test on the developer's machine. */
+/**
+ * @module Runs a plug-in's tests on a remote host, for resource types that are unsafe to test on the developer's
+ * machine.
+ */
 import { resolveConfiguredLogin } from "../../core/index.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import { quote } from "../../host/shell/script.ts";

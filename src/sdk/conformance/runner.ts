@@ -1,6 +1,6 @@
 /**
- * @module A minimal test runner that replaces `vitest` in the `conn3x plugin test` bundle. It lets plug-ins run the
- * same contract suite as the built-in kinds without installing vitest. The assertions come from `@vitest/expect`.
+ * @module A minimal test runner that replaces `vitest` in `conn3x plugin test`. It lets plug-in authors run the same
+ * tests as the built-in resource types without installing vitest. The assertions come from `@vitest/expect`.
  */
 import { type ExpectStatic, JestAsymmetricMatchers, JestChaiExpect } from "@vitest/expect";
 import * as chai from "chai";

@@ -12,13 +12,17 @@ export interface ConformanceCasesFile {
   readonly cases: readonly ConformanceCase[];
   /** The settings of the `ssh` block for the test host. If it is unset, the tests run on the local machine. */
   readonly ssh?: PlainObject;
-  /** The names of the environment variables that the plug-in may receive, provided that it also declares them. */
+  /**
+   * The environment variables to pass to the plug-in. A variable is passed only if the plug-in's manifest also lists
+   * it.
+   */
   readonly environment?: readonly string[];
 }
 
 /**
- * The JSON form of a {@link LifecycleCase}. Strings can contain `{root}` as a placeholder for the test directory.
- * `edited` and `another` list only the settings that differ from `settings`.
+ * One test case in `conformance.json`, the JSON form of a {@link LifecycleCase}. In strings, `{root}` stands for the
+ * test directory. The `edited` and `another` fields are merged over `settings`, so they only need to list the
+ * differences.
  */
 interface ConformanceCase {
   readonly settings: PlainObject;

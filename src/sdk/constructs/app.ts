@@ -1,4 +1,4 @@
-/** @module Defines the root construct for programs that do not use a CDK. */
+/** @module Defines `App`, the root construct for TypeScript programs that use Conn3x without CDKTF or CDK Terrain. */
 import { resolve } from "node:path";
 import { Construct, type IConstruct } from "constructs";
 import { addTarget, SynthesisError } from "./synthesis-target.ts";

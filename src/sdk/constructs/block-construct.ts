@@ -4,17 +4,18 @@ import { getTarget, SynthesisError } from "./synthesis-target.ts";
 
 export interface BlockConstructProps {
   /**
-   * The block's name in the configuration and the state. Defaults to the construct's path below its circuit, app or
-   * stack, joined with underscores. Set it explicitly to keep the name stable when you move the construct.
+   * The block's name in the configuration and the state. Defaults to the IDs in the construct's path, relative to its
+   * `Circuit`, app or stack and joined with underscores. Set it explicitly to keep the name stable when you move the
+   * construct.
    */
   readonly name?: string;
 }
 
-/** The options that circuits, steps, handlers and modules have in common. */
+/** The options shared by the `Circuit`, `Step`, `Handler` and `Module` constructs. */
 export interface CommonConstructOptions extends BlockConstructProps {
   /**
-   * The analyzer rules that this construct may violate, each mapped to a reason, such as
-   * `{ "security/world-writable": "…" }`.
+   * The policy checks to suppress for this construct. Each key is an analyzer rule and each value is a justification,
+   * as in `{ "security/world-writable": "…" }`.
    */
   allow_findings?: Record<`${string}/${string}`, string>;
 }
@@ -27,9 +28,8 @@ export abstract class BlockConstruct extends Construct {
   readonly #position = creationCounter++;
 
   /**
-   * Creates an element and derives its default name from the construct path.
-   *
-   * @param owner the circuit, app or stack within which the element's name is unique
+   * Creates the construct for a configuration block. The block's name defaults to the construct's path.
+   * @param owner the enclosing `Circuit`, app or stack, within which the name must be unique
    */
   protected constructor(
     scope: Construct,
@@ -43,7 +43,9 @@ export abstract class BlockConstruct extends Construct {
     this.name = name ?? path.map(({ node }) => node.id).join("_");
   }
 
-  /** Returns the elements of an app, stack or circuit in creation order. */
+  /**
+   * Returns the block constructs that belong to an app, stack or `Circuit`, in the order in which they were created.
+   */
   static ownedBy(owner: IConstruct): readonly BlockConstruct[] {
     return owner.node
       .findAll()
@@ -61,8 +63,7 @@ export abstract class BlockConstruct extends Construct {
   abstract toBody(): object;
 
   /**
-   * Returns the HCL address to use for this element in an expression that belongs to the construct `scope`.
-   *
+   * Returns this block's HCL address, such as `var.region`, for use in an expression inside the construct `scope`.
    * @throws SynthesisError if `scope` is in a different app or stack
    */
   addressFrom(scope: IConstruct): string {

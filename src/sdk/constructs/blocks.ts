@@ -1,4 +1,7 @@
-/** @module Constructs for standard OpenTofu blocks, intended for programs that do not use a CDK. */
+/**
+ * @module Constructs for standard OpenTofu blocks such as variables and outputs, for programs that do not use CDKTF or
+ * CDK Terrain.
+ */
 import type { Construct, IConstruct } from "constructs";
 import { BlockConstruct, type BlockConstructProps } from "./block-construct.ts";
 import { reference } from "./expression.ts";
@@ -11,10 +14,7 @@ export interface BlockProps extends BlockConstructProps {
    * The block's labels. Defaults to the construct's name, or to no labels for types such as `terraform` and `locals`.
    */
   readonly labels?: readonly string[];
-  /**
-   * The block's body, structured as in OpenTofu's JSON syntax. Unlike in that syntax, strings are literals and not
-   * templates.
-   */
+  /** The block's body, structured as in OpenTofu's JSON syntax, except that `${…}` in a string is not interpolated. */
   readonly body: object;
 }
 

@@ -1,9 +1,8 @@
 /**
- * @module Integrates circuits with CDK Terrain and CDKTF stacks. Both libraries have the same API, and only the one
- * that created the stack is loaded.
- *
- * Circuits are written to separate files next to `cdk.tf.json`. Inside that file they would be plain resources, without
- * the rollouts, tags and groups that `conn3x` needs.
+ * @module Lets CDK Terrain and CDKTF stacks contain `Circuit` constructs, the equivalent of Ansible plays. Both
+ * libraries have the same API, and only the one that created the stack is loaded.
+ * Circuits are written to separate files next to `cdk.tf.json`. Inside that file they would be plain resources, and
+ * would lose their host batches, tags and host groups.
  */
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -21,13 +20,13 @@ import { writeAndCompile } from "./write-synthesized-files.ts";
 type Cdk = typeof import("cdktn");
 
 export interface Conn3xProviderProps {
-  /** The default login settings for all circuits in the stack. */
+  /** The default SSH connection settings for all hosts in the stack. */
   readonly ssh?: Inputs<Ssh>;
 }
 
 /**
- * Enables circuits in a `TerraformStack`. Create this construct before any circuit. As with any provider, keep it in
- * the stack until all of its resources have been destroyed.
+ * Adds the Conn3x provider to a `TerraformStack`. Create it before any `Circuit` construct. As with any provider, keep
+ * it in the stack until all of its resources have been destroyed.
  */
 export class Conn3xProvider extends Construct {
   constructor(scope: Construct, id: string, props: Conn3xProviderProps = {}) {
@@ -45,8 +44,8 @@ export class Conn3xProvider extends Construct {
       body: { conn3x_files_are_current: expr`local.stack_has_a_Conn3xProvider` },
     });
 
-    // Resolve the circuits from a `toTerraform` hook. The CDK collects cross-stack references during that phase, so it
-    // would miss any references that are resolved later.
+    // Synthesize the Conn3x constructs from a `toTerraform` hook. The CDK collects cross-stack references during that
+    // phase, so it would miss any references that are resolved later.
     new cdk.TerraformElement(this, "references").toTerraform = () => {
       synthesize(stack);
       return {};

@@ -1,4 +1,7 @@
-/** @module Defines the `Circuit` construct and the `host` and `each` references. */
+/**
+ * @module Defines the `Circuit` construct, which is similar to an Ansible play, and the `host` and `each` objects that
+ * its steps can refer to.
+ */
 import type { Construct } from "constructs";
 import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./block-construct.ts";
 import { expr } from "./expression.ts";
@@ -19,17 +22,17 @@ type HostCount = number | `${number}%`;
 
 export interface CircuitProps extends CommonConstructOptions {
   /**
-   * The circuit's hosts, keyed by name. An address may refer to a resource that the same plan creates. Omit the hosts
-   * to define a circuit module.
+   * The hosts to run the steps on, keyed by name. An address may come from a resource that the same plan creates. Omit
+   * this option to define a reusable module, similar to an Ansible role.
    */
   hosts?: Input<Record<string, string | Host>>;
-  /** The default login settings for all hosts of the circuit. */
+  /** The default SSH connection settings for every host in `hosts`. */
   ssh?: Input<Ssh>;
-  /** The resources, modules and circuits that must be applied before this circuit. */
+  /** The resources, modules and other `Circuit` constructs that must be applied first. */
   depends_on?: readonly Dependency[];
   /**
-   * Applies the circuit in batches of hosts. Each batch completes all steps and handlers before the next one starts.
-   * `pause` is a duration such as `"30s"`.
+   * Applies changes to the hosts in batches, like Ansible's `serial`. Each batch completes all steps and handlers
+   * before the next one starts. `pause` is the time to wait between batches, such as `"30s"`.
    */
   rollout?: Inputs<{
     batch?: HostCount | readonly HostCount[];
@@ -44,9 +47,12 @@ export interface CircuitProps extends CommonConstructOptions {
   order?: "step" | "host";
   /** The effect of a failure. `host` (the default) stops only the host that failed, and `stop` stops all hosts. */
   on_failure?: "host" | "stop";
-  /** The behavior when a host has been removed from `hosts` and is unreachable. Defaults to `fail`. */
+  /**
+   * Whether to fail (the default) or just drop a host from the state if it was removed from `hosts` and is unreachable
+   * for cleanup.
+   */
   on_host_gone?: "fail" | "forget";
-  /** The behavior when a host in `hosts` is unreachable. Defaults to `fail`. */
+  /** Whether to fail (the default) or skip a host in `hosts` if it is unreachable. */
   on_unreachable?: "fail" | "skip";
   /**
    * The history of renamed steps, handlers, modules and hosts, oldest first. Each entry works like a `moved` block, for
@@ -65,7 +71,7 @@ export interface CircuitProps extends CommonConstructOptions {
  * web.step("config", file({ path: "/etc/nginx/nginx.conf", content }), { notify: [reload] });
  */
 export class Circuit extends BlockConstruct {
-  /** The circuit's options, which aspects may modify before synthesis. */
+  /** The options that were passed to the constructor. CDK aspects may modify them before synthesis. */
   readonly options: Omit<CircuitProps, "name">;
 
   constructor(scope: Construct, id: string, { name, ...options }: CircuitProps = {}) {
@@ -73,7 +79,7 @@ export class Circuit extends BlockConstruct {
     this.options = options;
   }
 
-  /** Appends a step to the circuit and returns it. */
+  /** Adds a step, similar to an Ansible task, and returns it. Steps run in the order in which they are added. */
   step<S, A>(
     id: string,
     definition: Definition<"step", S, A>,
@@ -82,7 +88,7 @@ export class Circuit extends BlockConstruct {
     return new Step(this, id, definition, options);
   }
 
-  /** Adds a handler to the circuit and returns it, so that steps can list it in `notify`. */
+  /** Adds a handler and returns it, so that steps can list it in `notify`. */
   handler<S, A>(
     id: string,
     definition: Definition<"handler", S, A>,
@@ -91,7 +97,10 @@ export class Circuit extends BlockConstruct {
     return new Handler(this, id, definition, options);
   }
 
-  /** Appends a call to a circuit module and returns it. */
+  /**
+   * Adds a call to a reusable module of steps, similar to including an Ansible role, and returns the `Module`
+   * construct.
+   */
   module<Outputs = unknown, Source extends string = string>(
     id: string,
     options: ModuleOptions<Source>,
@@ -104,12 +113,13 @@ export class Circuit extends BlockConstruct {
   }
 }
 
-/** An entry in a circuit's `hosts` map. */
+/** The address, SSH settings, groups and variables of one host in the `hosts` option. */
 export interface Host extends Ssh {
   /** The host name or IP address to connect to. */
   address: string;
   /**
-   * The groups that the host belongs to. They can be used in `host.groups`, `-limit` and a rollout's `first` setting.
+   * The groups that the host belongs to, like Ansible inventory groups. They can be used in `host.groups`, `-limit` and
+   * `rollout.first`.
    */
   groups?: readonly string[];
   /** Arbitrary data about the host, which expressions can read as `host.vars`. */

@@ -24,7 +24,7 @@ export function reference<T>(render: ExpressionRenderer, isIndexed = false): Ref
   const protocols: Record<PropertyKey, unknown> = {
     toString: asText,
     toJSON: asText,
-    // Without this, returning a reference from an async function would treat it as a promise.
+    // Hide `then`, or JavaScript would mistake this proxy for a promise when an async function returns it.
     then: undefined,
     [Symbol.toPrimitive](hint: string) {
       if (hint !== "number") return asText();
@@ -80,9 +80,8 @@ export function expr<T = unknown>(
 }
 
 /**
- * Returns an expression for the path of a project file, for use in settings such as `source`. A plain relative path
- * would not work, because the engine runs in the output directory.
- *
+ * Returns an expression for the path of a local file, for use in settings such as `source`. A plain relative path would
+ * not work, because plan and apply run in the synthesized output directory.
  * @param path an absolute path, or a path relative to the program's working directory
  */
 export function localPath(path: string): Expression<string> {

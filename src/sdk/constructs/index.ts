@@ -1,6 +1,6 @@
 /**
- * @module `conn3x/constructs`: the API for defining circuits in TypeScript, either in a CDK Terrain or CDKTF stack or
- * in a standalone {@link App}. See docs/guides/typescript.md.
+ * @module `conn3x/constructs`: the API for writing Conn3x configurations in TypeScript, either in a CDK Terrain or
+ * CDKTF stack or in a standalone {@link App}. See docs/guides/typescript.md.
  */
 
 export { App, type AppProps, type Aspect } from "./app.ts";

@@ -1,10 +1,12 @@
-/** @module Defines the types of setting values and of references. */
+/**
+ * @module Defines the TypeScript types that let a construct's settings accept either literal values or HCL expressions.
+ */
 
 declare const valueType: unique symbol;
 
 /**
- * A value that the engine computes at plan or apply time, usually once per host. Assign it to a setting or interpolate
- * it into a template literal. JavaScript operators cannot access the value, so use `expr` for conditions and
+ * An HCL expression that is evaluated at plan or apply time, usually once per host. Assign it to a setting or
+ * interpolate it into a template literal. Its value is not available in JavaScript, so use `expr` for conditions and
  * arithmetic.
  */
 export interface Expression<T = unknown> {

@@ -17,8 +17,8 @@ import type { LvmSettings } from "./schema.ts";
 import { requireLvmUuid } from "./uuid-tracking.ts";
 
 /**
- * Returns the minimum number of bytes for a configured size. Like LVM, it rounds an absolute size up to whole extents
- * and a `%VG` size down. A `%FREE` size has no minimum.
+ * Returns the minimum size in bytes that satisfies a logical volume's configured size. As in LVM, an absolute size is
+ * rounded up to whole extents, and a `%VG` size is rounded down. Returns 0 for a `%FREE` size.
  */
 export function minimumSize(size: string, { extent, size: total }: VolumeGroup): number {
   if (size.endsWith("%VG")) return Math.floor(((total / extent) * Number.parseInt(size, 10)) / 100) * extent;

@@ -60,8 +60,8 @@ function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): 
 }
 
 /**
- * Returns whether the gathered facts describe this fstab entry. Facts are gathered for the configured source and type,
- * but fstab may have different ones if their drift is ignored.
+ * Returns whether the facts from the host apply to this fstab entry. Facts are gathered for the configured `source` and
+ * `type`, but the entry may have been edited to use other values if drift in those settings is ignored.
  */
 const isDescribedBy = ({ source, type }: FstabEntry, facts: MountFacts): boolean =>
   source === facts.source && type === facts.type;
@@ -75,8 +75,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   const { live } = facts;
   const isRequired = isRequiredAtBoot(entry);
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
-  // A missing source is tolerated only if the file system is already mounted, since types such as tmpfs accept any name.
-  // It is still an error if the name looks like a device, because systemd would wait for that device at boot.
+  // Allow a nonexistent source if the file system is already mounted, since types such as tmpfs accept any source name.
+  // Names that look like devices must always exist, because systemd waits for them at boot.
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired
       ? ' If the source is optional, set mounted = false and add the option "nofail".'
@@ -88,8 +88,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   if (actual === undefined) return undefined;
   const detail = `${source} contains ${actual}, but the configured type is ${type}.${consequence} Correct "type" or "source". A mount step never formats its source.`;
   const error = errorAt("type", "filesystem-type-mismatch", "File system type does not match", detail);
-  // An earlier step could still reformat an unmounted device, but not a mounted one. In that case, the error is certain
-  // to persist until the apply.
+  // If the device is mounted, an earlier step cannot reformat it. Mark the error as persistent, so that it fails the
+  // plan instead of being deferred to the apply.
   return live === undefined ? error : markPersistent(error);
 }
 
@@ -153,10 +153,9 @@ export function testOverlay({ path, options }: FstabEntry): Operation {
 }
 
 /**
- * Returns an entry that mounts the block device of an existing mount a second time.
- *
- * Loop options are removed, because a second loop device for the same data could corrupt it. The kernel refuses to
- * mount a file system on top of itself, so the target is /sys, which always exists and is never on a device.
+ * Returns an fstab entry for test-mounting a block device that is already mounted.
+ * Loop options are removed, because a second loop device for the same data could corrupt it. The test mounts on /sys,
+ * which always exists, because the kernel refuses to mount a file system on top of itself.
  */
 const asSecondMount = (entry: FstabEntry, { source, type }: LiveMount): FstabEntry => ({
   ...entry,

@@ -28,16 +28,16 @@ import type { MountSettings } from "./schema.ts";
 
 export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly fstab: TextFile;
-  /** The configured source that these facts describe. */
+  /** The value of the `source` setting for which these facts were gathered. */
   readonly source: string;
   /** The configured file system type. */
   readonly type: string;
-  /** Whether the host has a program `mount.TYPE`. */
+  /** Whether a mount helper for this file system type, such as `mount.nfs`, is installed on the host. */
   readonly hasMountHelper: boolean;
   readonly mountPointMissing: boolean;
   /**
-   * The fstab entries for the path. If none matches literally, these are the entries that resolve to the same
-   * directory. Normally there is at most one.
+   * The fstab entries for the mount point, normally at most one. If no entry has exactly this path, entries that reach
+   * the same directory through a symbolic link are used instead.
    */
   readonly entries: readonly FstabEntry[];
   /** The active mount of the configured source on the path, or undefined if it is not mounted. */
@@ -71,7 +71,7 @@ function getSourceNode(source: string): string | undefined {
   return /^\/(?!\/)/.test(source) ? source : undefined;
 }
 
-/** Adds the source to the positional parameters, so that one `blkid` probes all sources. */
+/** Shell code that appends a mount's device or image file to `$@`, so that a single `blkid` call can probe them all. */
 const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$@" "$node"; fi`;
 
 function buildMountQuery([path, source, type, bind, hasOffset]: MountQueryKey) {
@@ -143,7 +143,7 @@ export const mountFacts = defineSystemQuery<MountFacts, MountQueryKey, Planned<M
   },
 });
 
-/** Returns the probe result for the source, or undefined if the source is neither a device nor an image file. */
+/** Returns the `blkid` result for a mount's source, or undefined if the source is not a device or an image file. */
 function findDevice([, source, , bind, hasOffset]: MountQueryKey, sections: Sections): MountFacts["device"] {
   if (bind || hasOffset) return undefined;
   if (sections.has(`missing ${source}`)) return { state: "missing" };
@@ -154,12 +154,13 @@ function findDevice([, source, , bind, hasOffset]: MountQueryKey, sections: Sect
 function matchesSource(mount: LiveMount, subject: MountQueryKey, sections: Sections): boolean {
   const [path, source, wantedType, bind] = subject;
   const type = wantedType || mount.type;
-  // An imported mount has no source yet, and the kernel may report the root device as /dev/root, which does not exist.
+  // Accept any mounted source in two cases: during an import, when `source` is not set yet, and when the kernel reports
+  // the root device under the placeholder name /dev/root.
   if (source === "" || (path === "/" && mount.source === "/dev/root")) return true;
   if (sections.has(`bound ${source} ${path}`)) return true;
   if (bind) return false;
-  // File systems without a device ignore their source, and FUSE and Ceph report a source that differs from the
-  // configured one.
+  // Match these file systems by type only. Virtual file systems such as tmpfs ignore their source, and FUSE and Ceph do
+  // not report the source as it was configured.
   if (/^(?:tmpfs|ramfs|proc|sysfs|devtmpfs|devpts|hugetlbfs|mqueue|bpf|cgroup2|overlay|ceph)$/.test(type))
     return mount.type === type;
   if (/^(?:fuse|glusterfs)/.test(type) && type !== "fuseblk") return mount.type.startsWith("fuse");

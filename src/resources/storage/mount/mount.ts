@@ -112,8 +112,8 @@ export const mountKind = defineStorageStep(
 );
 
 /**
- * Returns whether `uuid` must be planned as unknown, because an earlier step may format the device. If the source and
- * type are unchanged, a stored UUID is kept, because it could not be read again from a detached disk.
+ * Returns whether the plan must show `uuid` as "known after apply", since an earlier step may format the device. A
+ * stored UUID is kept while `source` and `type` are unchanged, so that it is not lost if the disk is detached.
  */
 function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
   if (diff.hasChange("source") || diff.hasChange("type")) return true;
@@ -146,8 +146,8 @@ function validateMount({
 }
 
 /**
- * Returns the observed settings of a mount. If both fstab and the active mount have drifted, the values from fstab are
- * reported.
+ * Returns a mount's current settings on the host. If a setting has drifted both in fstab and in the active mount, the
+ * value from fstab is reported.
  */
 function readValues({
   settings,

@@ -1,6 +1,4 @@
-/**
- * @module Derives the operations for a mount from its settings and the facts.
- */
+/** @module Builds the operations that mount, remount or unmount a file system and update its fstab entry. */
 
 import {
   type ApplyRequest,
@@ -30,7 +28,7 @@ import {
 import { type MountSettings, mountSettings } from "./schema.ts";
 import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } from "./scripts.ts";
 
-/** The settings of a mount in a plan or an apply, and the facts about it. */
+/** A mount's desired settings and its current state on the host. Used during both plan and apply. */
 export type MountRequest = Pick<ApplyRequest<MountSettings, MountFacts>, "desired" | "facts" | "isIgnored">;
 
 /**
@@ -47,7 +45,10 @@ export function desiredMountState({
     : true;
 }
 
-/** Converts an fstab entry to setting values. `pass` is omitted unless the step manages it. */
+/**
+ * Converts an fstab entry to the settings of a `mount` step. The fsck order (`pass`) is included only if it is
+ * configured.
+ */
 export const entryValues = (
   { source, type, options, pass }: FstabEntry,
   settings: Pick<Stored<MountSettings>, "pass">,
@@ -90,8 +91,8 @@ export function needsFreshMount(
 }
 
 /**
- * Returns the operations that apply a mount. The file system is mounted before fstab is written, because an unmountable
- * entry would break the next boot.
+ * Returns the operations that create or update a mount. The file system is mounted before fstab is written, so that a
+ * broken entry never reaches fstab and breaks the next boot.
  */
 export function applyMount(request: MountRequest): readonly Operation[] {
   const { desired, facts, isIgnored } = request;
@@ -179,9 +180,8 @@ function liveOperations(request: MountRequest, entry: FstabEntry): readonly Oper
 const advice = "/etc/fstab was not changed. Check `dmesg` on the host for related kernel messages.";
 
 /**
- * Returns the operation that mounts an entry.
- *
- * @param fallback the entry that was unmounted to make room. It is mounted again if the new mount fails.
+ * Returns the operation that mounts an fstab entry.
+ * @param fallback the entry that was previously mounted on this path, which is restored if the new mount fails
  */
 const mount = (entry: FstabEntry, fallback: FstabEntry | undefined): Operation =>
   slowScript(

@@ -5,7 +5,7 @@ import type { LiveMount } from "./fstab.ts";
 
 type MountOptionList = readonly string[];
 
-/** The flags that the kernel reports for every mount, each mapped to the options that clear it. */
+/** Maps each generic mount flag to the options that turn it off. For example, `rw` turns off `ro`. */
 const flags: Readonly<Record<string, MountOptionList>> = {
   ro: ["rw"],
   nosuid: ["suid"],
@@ -25,8 +25,8 @@ const impliedFlags = new Map([
 ]);
 
 /**
- * Returns whether the options set or clear a flag, or undefined if they do not mention it. The last matching option
- * wins.
+ * Returns true if the mount options turn on a flag such as `ro`, false if they turn it off, and undefined if they do
+ * neither. The last matching option wins.
  */
 export function getFlag(options: MountOptionList, flag: string): boolean | undefined {
   const last = options
@@ -69,7 +69,10 @@ const isImplicitFlag = (flag: string, options: MountOptionList, { type }: LiveMo
   type.startsWith("fuse") ||
   (flag === "ro" && /^(?:squashfs|iso9660|erofs|udf|cramfs|overlay)$/.test(type));
 
-/** The largest page size in bytes. The kernel rounds the size of a tmpfs up to whole pages. */
+/**
+ * The largest expected memory page size, in bytes. Smaller differences in the size of a tmpfs are not drift, because
+ * the kernel rounds the size up to whole pages.
+ */
 const maxPageBytes = 64 * 1024;
 
 /**
@@ -126,7 +129,7 @@ export function remountOptions(
   return ["remount", ...own, ...named, ...atime];
 }
 
-/** Common mount options, which count as valid even if no mount on the host uses them. */
+/** Well-known mount options, which are never reported as possible typos. */
 const commonOptions =
   splitWords(`defaults auto noauto nofail _netdev bind rbind loop user users nouser owner group relatime norelatime
   lazytime nolazytime sync async dirsync nosymfollow shared rshared slave rslave private rprivate discard nodiscard acl noacl

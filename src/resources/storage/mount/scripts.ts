@@ -38,7 +38,9 @@ fi`;
 const hasLocalSource = ({ source, type, options }: FstabEntry): boolean =>
   isBind(options) || (/^\/(?!\/|dev\/(?!shm\/))/.test(source) && !type.startsWith("fuse."));
 
-/** Returns the local paths in the source of a FUSE file system: one for bindfs, or mergerfs's branches, separated by colons. */
+/**
+ * Returns the local paths in a FUSE mount's source. For example, mergerfs takes a colon-separated list of directories.
+ */
 const fuseSources = ({ source, type }: FstabEntry): readonly string[] =>
   type.startsWith("fuse.") && source.startsWith("/")
     ? source.split(":").filter((path) => path.startsWith("/"))
@@ -92,8 +94,8 @@ export function mountScript(entry: FstabEntry): Script {
   const options = effectiveOptions(entry.options);
   const bind = options.filter((one) => isBind([one]));
   const rest = options.filter((one) => !bind.includes(one));
-  // A bind mount through /proc/self/fd/N needs a separate remount to set its flags. mount(8) would set them in a second
-  // system call, but the descriptor still refers to the directory underneath the new mount.
+  // When bind-mounting through /proc/self/fd/N, set flags such as `ro` in a separate remount. mount(8) would apply them
+  // to the wrong mount, because the descriptor still points to the directory underneath.
   const isSplit = bind.length > 0 && rest.length > 0;
   const isTag = /^[A-Z]+=/.test(source);
   return lines([

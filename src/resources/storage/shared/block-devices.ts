@@ -26,8 +26,8 @@ export type BlockDeviceProbeResult =
       readonly state: "unknown";
       readonly why: string;
       /**
-       * The UUID that BusyBox's blkid reports. It is enough to identify the disk, but this blkid cannot reliably detect
-       * everything that is on it.
+       * The UUID reported by BusyBox's limited version of blkid. It identifies the disk even though the disk's contents
+       * cannot be determined reliably.
        */
       readonly uuid?: string | undefined;
     }
@@ -43,7 +43,8 @@ export type BlockDeviceProbeResult =
     };
 
 /**
- * Shell code that defines the function `c3x_probe_devices PATH…`, which prints the sections for {@link parseDevice}.
+ * Shell code that defines `c3x_probe_devices PATH…`, which runs blkid on each path. {@link parseDevice} parses its
+ * output.
  */
 export const probeFunction: Script = raw(probeLibrary);
 
@@ -68,7 +69,8 @@ export function parseDevice(sections: Sections, path: string): BlockDeviceProbeR
     return { state: "unknown", why: `cannot be probed: ${reason}`, uuid };
   }
   const type = tags.get("TYPE") ?? (tags.has("PTTYPE") ? `${tags.get("PTTYPE")} partition table` : undefined);
-  // blkid also prints tags for an empty partition, which describe its entry in the partition table.
+  // A partition without a `TYPE` tag is blank. Any other tags that blkid prints only describe its partition table
+  // entry.
   if (type === undefined) return { state: "blank", isFile };
   const uuid = tags.get("UUID") ?? tags.get("PTUUID") ?? "";
   return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid };
@@ -84,9 +86,8 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
 }
 
 /**
- * Returns a script that fails if another user could redirect the path. This check is needed because formatting tools
- * open a device by name.
- *
+ * Returns a script that fails if another user could replace part of the path with a symbolic link. Formatting tools
+ * open devices by name, so they could be tricked into formatting the wrong one.
  * @param parents whether to create missing parent directories
  */
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walkFunctions}

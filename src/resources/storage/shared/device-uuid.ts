@@ -16,7 +16,7 @@ import type { BlockDeviceProbeResult } from "./block-devices.ts";
 export interface DeviceFacts {
   /** The blkid result for the configured device, or undefined if the resource does not use a device. */
   readonly device: BlockDeviceProbeResult | undefined;
-  /** The path of the device that now has the recorded UUID, if it is not the configured device. */
+  /** The disk's new device path, if the UUID in the state was found on a device other than the configured one. */
   readonly movedTo?: string | undefined;
 }
 
@@ -46,8 +46,8 @@ const findDeviceWithTag = (tag: string): Script =>
 found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
 /**
- * Returns a follow-up query that searches all devices for the recorded UUID. It is sent only if the configured device
- * does not have that UUID.
+ * Returns a query that searches all of the host's devices for the UUID in the state, in order to find a renamed disk.
+ * The query runs only if the configured device no longer has that UUID.
  */
 export const searchForUuid = <F extends DeviceFacts>() => ({
   buildProbe: ({
@@ -97,8 +97,8 @@ export function uuidToRecord(path: string, device: BlockDeviceProbeResult | unde
 }
 
 /**
- * Returns `UUID=…` as an alias that identifies a device under any of its paths, such as `/dev/sdb` and a link in
- * `/dev/disk/by-id`.
+ * Returns `UUID=…` for a device, so that different paths to the same disk, such as `/dev/sdb` and a link in
+ * `/dev/disk/by-id`, can be recognized as one device.
  */
 export function uuidAlias({ facts: { device } }: { readonly facts: DeviceFacts }): string | undefined {
   return device?.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;

@@ -31,7 +31,10 @@ import {
   string,
 } from "../../framework/index.ts";
 
-/** Declares the attribute `identity_error`. @param setting the setting that names the device */
+/**
+ * Declares the computed `identity_error` attribute, which reports that a device's UUID does not match the state.
+ * @param setting the name of the setting that holds the device path
+ */
 export const identityError = <N extends string>(setting: N) =>
   string({
     computed: true,
@@ -58,7 +61,7 @@ type DeviceIdentityAttributes = {
   readonly identity_error: Attribute<string>;
 };
 
-/** The input of {@link DeviceChecks.findPreconditionError}. */
+/** The desired settings, prior state and host facts that {@link DeviceChecks.findPreconditionError} checks. */
 export type DevicePreconditionRequest<S, F> = Pick<
   ApplyRequest<S, F>,
   "desired" | "facts" | "prior" | "isIgnored"
@@ -66,9 +69,9 @@ export type DevicePreconditionRequest<S, F> = Pick<
 
 /** The checks that prevent a storage resource from modifying the wrong device. */
 export interface DeviceChecks<S, F> {
-  /** The setting that names the device. */
+  /** The name of the setting that holds the device path, such as `source` for a mount. */
   readonly setting: SettingName<S>;
-  /** Additional settings that the user may change to resolve a mismatch. */
+  /** Other settings that the user can edit to resolve a UUID mismatch, such as `type` after a disk was reformatted. */
   readonly resolvedBy?: readonly SettingName<S>[];
   /**
    * Compares the device on the host with the UUID in the state.
@@ -83,8 +86,8 @@ export interface DeviceChecks<S, F> {
     target: Planned<S> | Stored<S> | Desired<S>,
   ) => string | undefined;
   /**
-   * Returns whether a missing disk may only be detached rather than erased. Omit this hook if the resource can exist
-   * without its disk.
+   * Returns whether the disk appears to be detached from the host, in which case the resource stays in the state. Omit
+   * this hook if the resource can exist without its disk.
    */
   readonly isDetached?: (facts: F, recorded: Planned<S> | Stored<S>) => boolean;
   /**
@@ -200,8 +203,8 @@ export function defineStorageStep<
       },
       check(request) {
         const { planned, known, facts, prior } = request;
-        // Skip the check if the planned UUID is unknown. That happens when the step moves to another host, where the
-        // stored UUID is meaningless.
+        // Skip the disk identity check if the planned UUID is unknown. This happens when the step moves to another
+        // host, where the stored UUID does not apply.
         const error = typeof planned.uuid === "string" && checkIdentity(facts, prior, planned, changeAdvice);
         if (error) return [markPersistent(error)];
         const unmet = known && findPreconditionError({ ...request, desired: known });
@@ -237,8 +240,8 @@ export function defineStorageStep<
             }),
     },
   });
-  // Move these two rarely relevant attributes to the end, because plans and the reference documentation list attributes
-  // in schema order.
+  // List `identity_error` and `device_missing` last, because they are rarely relevant. Plans and the reference
+  // documentation show attributes in schema order.
   const { identity_error, device_missing, ...others } = kind.schema.attributes;
   const attributes = {
     ...others,

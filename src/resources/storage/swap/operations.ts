@@ -28,7 +28,7 @@ import type { SwapSettings } from "./schema.ts";
 /** The swap settings that are stored in the options of an fstab entry. */
 type SwapOptions = Pick<Settings<SwapSettings>, "active" | "priority">;
 
-/** Returns the settings that an fstab entry applies to the swap area at the next boot. */
+/** Reads the `active` and `priority` settings from the options of a swap entry in fstab. */
 export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
   active: !options.includes("noauto"),
   priority: Number(/(?:^|,)pri=(\d+)/.exec(options.join())?.[1] ?? -1),
@@ -121,8 +121,8 @@ fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebib
 mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
 
 /**
- * Returns a script that activates a swap area. A swap file is restricted to root first, because it exposes the memory
- * of every process.
+ * Returns a script that activates a swap area. A swap file is first made accessible only to root, because it can
+ * contain memory from any process.
  */
 const activate = (
   path: string,

@@ -1,12 +1,10 @@
 /**
  * @module Defines `conn3x_swap`, which manages swap space in a file or on a device.
- *
- * Similar tools require a sequence of commands for this. The kind avoids the typical bugs of such sequences:
+ * Other tools need a sequence of shell commands for this, which often has these bugs:
  * - An existing file is overwritten, or a device that contains data is formatted.
- * - A new size is ignored because the file exists, or a file that is too large fills the disk.
- * - Swap entries replace each other because they all have the mount point `none`, or an entry that uses `UUID=` is
- *   duplicated.
- *
+ * - A new size is ignored because the file exists, or an oversized file fills the disk.
+ * - Swap entries in fstab overwrite each other because they share the mount point `none`.
+ * - An entry that uses `UUID=` is duplicated.
  * Reported in ansible/ansible#26036, #30090.
  */
 

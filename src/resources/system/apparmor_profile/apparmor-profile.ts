@@ -87,7 +87,8 @@ function readValues({
     settings.content === null
       ? undefined
       : (redactPrivateText(facts.file, settings.content) ?? getFileText(facts.file));
-  // The kernel also has modes that cannot be configured, such as `kill`. They are reported as drift under their own names.
+  // The kernel may report a mode that the `mode` setting does not accept, such as `kill`. Pass it through, so that it
+  // shows up as drift.
   const live = (settings.live ? liveModes(facts) : []).map((mode) => ({
     mode: mode as ApparmorFacts["linked"],
   }));
@@ -95,8 +96,8 @@ function readValues({
 }
 
 /**
- * Returns the current mode of each profile in the policy file. A profile whose own flags select `kill` or `unconfined`
- * is reported as `enforce` if it is loaded in that mode, because this is not drift.
+ * Returns the current mode of each profile in the policy file. If the policy itself requests `kill` or `unconfined` and
+ * the profile runs in that mode, it is reported as `enforce` to avoid false drift.
  */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
   parseDeclaredProfiles(getFileText(file)).map(({ name, mode }) => {
@@ -169,8 +170,8 @@ function configureProfile({
 }
 
 /**
- * Returns the operation that loads a policy file. `apparmor_parser` determines the mode from the links in the policy
- * directory.
+ * Returns the operation that loads a policy file into the kernel. `apparmor_parser` picks the mode based on the
+ * symbolic links in /etc/apparmor.d/disable and /etc/apparmor.d/force-complain.
  */
 const load = (profile: ProfileNameSetting): Operation =>
   slowScript(
@@ -179,8 +180,8 @@ const load = (profile: ProfileNameSetting): Operation =>
   );
 
 /**
- * Returns the operations that unload the profiles of the existing file, except for those that `newPolicy` still
- * declares.
+ * Returns the operations that unload a policy file's profiles from the kernel. Profiles that are also declared in
+ * `newPolicy` stay loaded.
  */
 function unload({ file, loaded }: ApparmorFacts, newPolicy = ""): readonly Operation[] {
   const staying = new Set(parseDeclaredProfiles(newPolicy).map(({ name }) => name));

@@ -24,12 +24,14 @@ export const linkDirectories = { disabled: "disable", complain: "force-complain"
 
 export interface ApparmorFacts {
   readonly file: TextFile;
-  /** The mode that the links in {@link linkDirectories} select. */
+  /**
+   * The profile's mode at boot, as determined by the symbolic links in the `disable` and `force-complain` directories.
+   */
   readonly linked: "enforce" | keyof typeof linkDirectories;
   /** The modes of all loaded profiles by name, or undefined if AppArmor is not enabled in the kernel. */
   readonly loaded: ReadonlyMap<string, string> | undefined;
   readonly hasParser: boolean;
-  /** The names of all policy files. They are read only if a configured file is missing, to suggest a similar name. */
+  /** The names of all policy files, for "did you mean" suggestions. Empty unless a configured file is missing. */
   readonly names: readonly string[];
 }
 

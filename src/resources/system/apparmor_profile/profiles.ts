@@ -11,8 +11,8 @@ export interface DeclaredApparmorProfile {
 }
 
 /**
- * Returns the top-level profiles of a policy. Braces inside a word belong to a pattern or a variable and do not open a
- * block.
+ * Returns the top-level profiles that an AppArmor policy declares. Braces within a word, as in `/{usr/,}bin` or
+ * `@{HOME}`, are not treated as blocks.
  */
 export function parseDeclaredProfiles(policy: string): readonly DeclaredApparmorProfile[] {
   const profiles: DeclaredApparmorProfile[] = [];

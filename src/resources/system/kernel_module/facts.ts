@@ -20,7 +20,7 @@ import type { ModuleSettings } from "./schema.ts";
 export interface ModuleFacts {
   readonly load: TextFile;
   readonly options: TextFile;
-  /** The settings that are stored in the module's two configuration files. */
+  /** The settings parsed from the kernel module's files in `modules-load.d` and `modprobe.d`. */
   readonly stored: ModuleConfig;
   readonly loaded: boolean;
   readonly builtIn: boolean;
@@ -28,7 +28,7 @@ export interface ModuleFacts {
   /** The first fstab entry that is required at boot and needs this module. */
   readonly bootMount: FstabEntry | undefined;
   /**
-   * The names of the modules that are installed for the running kernel. They are read only if the module has to be
+   * The names of the modules that are installed for the running kernel. Undefined unless this module needs to be
    * loaded.
    */
   readonly installed?: ReadonlySet<string>;
@@ -85,7 +85,8 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
 });
 
 /**
- * The follow-up query that lists the installed modules before a module is loaded, so that a wrong name can be reported.
+ * An extra host query that lists the installed kernel modules before one is loaded, so that a misspelled name can be
+ * reported.
  */
 export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
   buildProbe({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {

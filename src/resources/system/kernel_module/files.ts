@@ -18,9 +18,9 @@ export const optionsFile = (name: string): string => `/etc/modprobe.d/zz-conn3x-
 export const kernelName = (name: string): string => name.replaceAll("-", "_");
 
 /**
- * Quotes a parameter's value for both the kernel and a shell. If an `install` command of the module contains
- * `$CMDLINE_OPTS`, modprobe inserts the options into that command (modprobe.d(5)). The schema rejects characters that
- * are special inside double quotes.
+ * Quotes a module parameter's value so that it is safe for both the kernel and a shell. modprobe passes it to a shell
+ * if the module's `install` command uses `$CMDLINE_OPTS` (modprobe.d(5)). No escaping is needed, because validation
+ * rejects characters that are special inside double quotes.
  */
 const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ? value : `"${value}"`);
 

@@ -19,7 +19,7 @@ export interface LocaleFacts {
   /** Whether the locale is missing from `/etc/locale.gen`, so that an upgrade of the C library would remove it. */
   readonly unlisted: boolean;
   readonly hasDefinition: boolean;
-  /** The lines of `/usr/share/i18n/SUPPORTED`, each with a locale name and a character map. */
+  /** The lines of `/usr/share/i18n/SUPPORTED`, such as `de_DE.UTF-8 UTF-8` (locale name and character map). */
   readonly supported: readonly string[];
   readonly settings: { readonly path: string; readonly file: TextFile };
   readonly isDefault: boolean;

@@ -22,13 +22,12 @@ export interface SelinuxFacts {
   readonly config: TextFile;
   readonly storedMode: string;
   readonly liveMode: "enforcing" | "permissive" | "disabled";
-  /** The persistent value of the boolean, or undefined if the policy's default applies. */
+  /** The value that the SELinux boolean will have after a reboot, or undefined if the policy's default applies. */
   readonly storedBoolean: boolean | undefined;
-  /** The current value of the boolean, or undefined if the kernel does not have it. */
+  /** The current value of the SELinux boolean, or undefined if the loaded policy does not define it. */
   readonly liveBoolean: boolean | undefined;
   /**
-   * The names of all booleans in the kernel. They are read only if a configured boolean is missing, to suggest a
-   * similar name.
+   * The names of all SELinux booleans, for "did you mean" suggestions. Empty unless a configured boolean is missing.
    */
   readonly booleans: readonly string[];
   /** The SELinux type that a local rule assigns to the files or the port, or undefined if no such rule exists. */
@@ -36,7 +35,10 @@ export interface SelinuxFacts {
   readonly hasSemanage: boolean;
 }
 
-/** The SELinux boolean to query, and the file pattern or port to query. Unused elements are empty strings. */
+/**
+ * Identifies the SELinux setting to read from the host: a boolean's name, or a rule's file pattern or port. The unused
+ * element is an empty string.
+ */
 export type SelinuxQueryKey = readonly [boolean: string, rule: string];
 
 const selinuxfs = "/sys/fs/selinux";

@@ -30,7 +30,8 @@ export function configureSelinux(desired: StoredSelinuxSettings, facts: SelinuxF
   if (typeof mode === "string") return setMode(mode, facts);
   if (typeof boolean === "string" && typeof enabled === "boolean") {
     if (facts.storedBoolean === enabled && facts.liveBoolean === enabled) return [];
-    // -P is passed only if the persistent value changes, because it rebuilds the policy, which takes seconds.
+    // Pass -P to setsebool only if the persistent value must change. It rebuilds the policy, which takes several
+    // seconds.
     const persist = facts.storedBoolean === enabled ? [] : ["-P"];
     return [
       policyOperation(
@@ -61,7 +62,7 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
       quickScript(`set the SELinux mode to ${live}`, script`setenforce ${live === "enforcing" ? 1 : 0}`),
     );
   if (facts.storedMode === mode) return operations;
-  // Files that were written while SELinux was disabled have no labels (selinux(8)).
+  // Schedule a relabel when enabling SELinux, because files written while it was disabled are unlabelled (selinux(8)).
   if (live === "disabled" && mode !== "disabled")
     operations.push(
       quickScript(
@@ -81,7 +82,10 @@ function semanage({ files, port }: StoredSelinuxSettings, action: readonly strin
   return script`semanage port ${action} -p ${protocol} ${range}`;
 }
 
-/** Returns the deepest path that contains every match of a file pattern, or an empty string for the root directory. */
+/**
+ * Returns the fixed path prefix of an SELinux file pattern, such as `/srv/web` for `/srv/web(/.*)?`. Returns an empty
+ * string if the prefix is the root directory.
+ */
 function findPatternRoot(pattern: string): string {
   const [, literal = "", rest = ""] = /^((?:[^\\.*+?()[\]{}|^$]|\\\W)*)(.*)/.exec(pattern)!;
   const path = literal.replace(/\\(.)/g, "$1");

@@ -19,15 +19,15 @@ import { dottedName, normalizeValue, parseAssignments, procPath } from "./syntax
 
 export interface SysctlFacts {
   readonly file: TextFile;
-  /** The value of the parameter in the configured file. */
+  /** The parameter's value in the step's file under `/etc/sysctl.d`, or undefined if the file does not set it. */
   readonly stored: string | undefined;
-  /** Whether the kernel has the parameter. */
+  /** Whether the parameter exists in the running kernel. */
   readonly exists: boolean;
   /** The value in the running kernel, or undefined if the parameter is missing or write-only. */
   readonly live: string | undefined;
   /**
-   * Whether `live` may be outdated because other parameters are set after it was read. For example,
-   * `net.ipv4.ip_forward` resets several others.
+   * Whether the value read from the kernel may be outdated because earlier steps have since set other parameters. For
+   * example, setting `net.ipv4.ip_forward` resets several others.
    */
   readonly isStale?: boolean;
   /** A similar parameter name to suggest if the configured parameter does not exist. */
@@ -38,7 +38,10 @@ export interface SysctlFacts {
 
 export type SysctlQueryKey = readonly [name: string, file: string];
 
-/** The configuration directories, from lowest to highest precedence for files with the same name. */
+/**
+ * The sysctl configuration directories. A file in a later directory overrides a file of the same name in an earlier
+ * one.
+ */
 const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
 
 export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlQueryKey, Planned<SysctlSettings>>({
@@ -97,9 +100,8 @@ const liveValues = memoizeParser((sections: Sections) => {
 });
 
 /**
- * Returns the parameter name with its first unknown component replaced by the closest existing one.
- *
- * @param siblings the entries of the deepest directory in `path` that exists
+ * Suggests a correction for a misspelled kernel parameter, such as `vm.swappiness` for `vm.swapiness`.
+ * @param siblings the contents of the deepest existing directory in `path`
  */
 function suggestParameterName(path: string, siblings: readonly string[]): string | undefined {
   if (siblings.length === 0) return undefined;

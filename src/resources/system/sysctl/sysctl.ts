@@ -107,10 +107,10 @@ function readValues({
   facts: { stored, live },
 }: ReadRequest<SysctlSettings, SysctlFacts>): PartialValues<SysctlSettings> {
   const { value, effective } = settings;
-  // An import takes the value from the file.
+  // During an import, the state has no value yet, so use the value from the sysctl.d file.
   if (value === null && effective === null) return { value: stored, effective: stored };
-  // Skip the comparison with the running kernel if `effective` is null. That is the case during an apply, which reads
-  // back the kernel's value itself.
+  // `effective` is the value that the kernel reported after the last apply. It is null while an apply is in progress,
+  // so the running kernel is not checked for drift in that case.
   const hasLiveDrift = settings.live && effective !== null && live !== effective;
   return driftedValues(
     sysctlSettings,
@@ -156,8 +156,8 @@ function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }:
 }
 
 /**
- * Returns a note for the plan if creating the resource changes the value in the running kernel. This distinguishes it
- * from the common case of only persisting the current value.
+ * Returns a note to show in the plan if creating the resource will change the value in the running kernel. No note is
+ * shown if the current value is only being saved to a file.
  */
 function describeLiveChange(
   { value, live }: Settings<SysctlSettings>,

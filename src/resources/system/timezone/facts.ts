@@ -16,14 +16,17 @@ import {
 export const zoneDirectory = "/usr/share/zoneinfo";
 
 /**
- * The time zone of a host. An equivalent zone is reported under the configured name, for example `Etc/UTC` as `UTC`.
+ * The time zone of a host. If the host uses an alias of the configured zone, such as `Etc/UTC` for `UTC`, the
+ * configured name is reported.
  */
 export interface TimezoneFacts {
   /** The time zone according to `/etc/localtime`. */
   readonly zone: string;
   /** The time zone in Debian's `/etc/timezone`, which Java reads first. It is undefined if that file does not exist. */
   readonly recorded: string | undefined;
-  /** The names of all time zones on the host. They are read only if the configured zone does not exist. */
+  /**
+   * The names of all time zones on the host, for "did you mean" suggestions. Undefined if the configured zone exists.
+   */
   readonly choices: readonly string[] | undefined;
 }
 
