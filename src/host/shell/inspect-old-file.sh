@@ -1,4 +1,4 @@
-# A part of put-script.ts that inspects the file $name before it is replaced. A symbolic link is replaced, not followed.
+# A part of put-file-script.ts that inspects the file $name before it is replaced. A symbolic link is replaced, not followed.
 # Needs safe-walk.sh, safety-checks.sh, and the functions "refuse" and c3x_refuse. Ends the script if the object must not be replaced.
 # If the file exists, it sets:
 #   old                    The hexadecimal mode, UID, link count, GID and permission bits.

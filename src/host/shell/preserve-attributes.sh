@@ -1,5 +1,5 @@
 # Copies the ACL and the extended attributes of a file to its replacement or backup, and verifies the result.
-# Needs safe-walk.sh, print-xattrs.sh, and these definitions of put-script.ts:
+# Needs safe-walk.sh, print-xattrs.sh, and these definitions of put-file-script.ts:
 #   refuse      Ends the script with a message.
 #   $name       The old file. $old_owner is its UID:GID.
 #   $temp       The name of the new file. $held is a path to it that no other user can redirect.

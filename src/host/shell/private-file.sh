@@ -1,6 +1,6 @@
 # Keeps other users from opening a new file. The shell creates files with mode 0666, and in a directory with a default ACL the
 # kernel ignores the umask (acl(5)). A later chmod does not help, because a descriptor stays usable once it is open.
-# Needs safe-walk.sh, rename-over.sh, and the function "refuse" of put-script.ts.
+# Needs safe-walk.sh, rename-over.sh, and the function "refuse" of put-file-script.ts.
 
 # c3x_is_private PATH
 # Succeeds if the group and others have no permissions on PATH, and sets $creator to the UID of its owner.

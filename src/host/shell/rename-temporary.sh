@@ -1,4 +1,4 @@
-# The last part of put-script.ts. It renames the temporary file $temp to $name and cancels the cleanup trap, or exits
+# The last part of put-file-script.ts. It renames the temporary file $temp to $name and cancels the cleanup trap, or exits
 # with 1.
 # Needs rename-over.sh and the function "refuse".
 #

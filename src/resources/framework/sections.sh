@@ -1,5 +1,5 @@
 # Prints sections of a query's response without starting a process. Requires programs.sh, and c3x_section from
-# sections.ts.
+# query-output-sections.ts.
 
 # c3x_show_as NAME FILE
 # Prints FILE as the section NAME, or nothing if FILE is not a readable regular file. It follows symbolic links and adds

@@ -1,4 +1,4 @@
-/** @module Builds fake host responses in the format of `sections.ts` for tests. */
+/** @module Builds fake host responses in the format of `query-output-sections.ts` for tests. */
 
 const boundary = `@${"0".repeat(24)}:`;
 

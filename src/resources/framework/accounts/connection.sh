@@ -1,4 +1,4 @@
-# Prints the value of SSH_CONNECTION as the section "connection". Requires c3x_section from sections.ts.
+# Prints the value of SSH_CONNECTION as the section "connection". Requires c3x_section from query-output-sections.ts.
 # sudo and su remove the variable from the environment of the command that they run, so the script also searches the
 # environments of up to three ancestor processes.
 connection=$SSH_CONNECTION pid=$PPID

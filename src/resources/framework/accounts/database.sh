@@ -1,4 +1,4 @@
-# Reads the users and groups of a host. Requires c3x_section from sections.ts.
+# Reads the users and groups of a host. Requires c3x_section from query-output-sections.ts.
 
 # c3x_print_database DATABASE NAME...
 # Prints /etc/DATABASE as the section DATABASE, which is "passwd" or "group". Names that are not in the file are looked up with

@@ -4,7 +4,7 @@
  * The shell's `test` builtin determines existence and type, so that a missing, unreadable or blocking object (a FIFO
  * blocks `sha256sum`) does not affect the other paths. One `stat` call reads the metadata, and one `sha256sum` call
  * computes the hashes. A path is inspected individually if other users can modify one of its ancestors or if it is a
- * link to follow (see `path-survey.ts`).
+ * link to follow (see `path-safety-scan.ts`).
  */
 
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";

@@ -1,4 +1,4 @@
-# Functions for apk. Needs c3x_try (with-lock.ts).
+# Functions for apk. Needs c3x_try (retry-while-locked.ts).
 
 # c3x_apk ARGUMENT...
 # Runs apk. Sets $c3x_out.
@@ -12,7 +12,7 @@ c3x_dry_run() {
 }
 
 # c3x_parse_simulation EFFECT
-# Converts apk's dry-run output on standard input to the common format of Transaction.simulate in manager.ts. Purged
+# Converts apk's dry-run output on standard input to the common format of Transaction.simulate in package-manager.ts. Purged
 # packages are labelled with EFFECT, which is "remove" or "clean".
 c3x_parse_simulation() {
   sed -n -E -e 's/^\([0-9 ]*\/[0-9]*\) //' \

@@ -1,4 +1,4 @@
-# Functions for apt. Needs c3x_try (with-lock.ts).
+# Functions for apt. Needs c3x_try (retry-while-locked.ts).
 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 unset LANGUAGE
@@ -10,7 +10,7 @@ c3x_apt() {
 }
 
 # c3x_parse_simulation
-# Converts the output of apt-get -s on standard input to the common format of Transaction.simulate in manager.ts.
+# Converts the output of apt-get -s on standard input to the common format of Transaction.simulate in package-manager.ts.
 # $c3x_holds is a newline-delimited list of the held packages.
 c3x_parse_simulation() {
   while read -r c3x_verb c3x_name c3x_a c3x_b c3x_rest; do

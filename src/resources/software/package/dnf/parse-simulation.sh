@@ -1,7 +1,7 @@
 # Parses the transaction table of dnf and yum.
 
 # c3x_parse_simulation
-# Converts dnf's transaction table on standard input to the common format of Transaction.simulate in manager.ts. The
+# Converts dnf's transaction table on standard input to the common format of Transaction.simulate in package-manager.ts. The
 # table has headings such as "Installing dependencies:", and rows of name, architecture and version. A row wraps after
 # a long name. Replaced packages are listed below their replacement.
 c3x_parse_simulation() {

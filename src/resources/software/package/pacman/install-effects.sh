@@ -1,4 +1,4 @@
-# Prints the effects of an installation in the format of Transaction.simulate in manager.ts. $c3x_out holds the output
+# Prints the effects of an installation in the format of Transaction.simulate in package-manager.ts. $c3x_out holds the output
 # of c3x_dry_run. pacman's dry run does not report conflicts, so they are derived from the metadata of the new and
 # installed packages.
 

@@ -1,4 +1,4 @@
-# Functions for pacman. Needs c3x_try (with-lock.ts).
+# Functions for pacman. Needs c3x_try (retry-while-locked.ts).
 
 export LC_ALL=C
 unset LANGUAGE

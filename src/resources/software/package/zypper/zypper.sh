@@ -1,4 +1,4 @@
-# Functions for zypper. Needs c3x_try (with-lock.ts).
+# Functions for zypper. Needs c3x_try (retry-while-locked.ts).
 
 export LC_ALL=C
 unset LANGUAGE
@@ -9,7 +9,7 @@ c3x_zypper() { c3x_try zypper --non-interactive --quiet "$@"; }
 
 # c3x_dry_run ARGUMENT...
 # Runs a zypper command whose arguments include --dry-run, and prints the result in the format of Transaction.simulate
-# in manager.ts. Fails with zypper's explanation if dependencies cannot be resolved. During a plan, it neither takes
+# in package-manager.ts. Fails with zypper's explanation if dependencies cannot be resolved. During a plan, it neither takes
 # the lock nor writes a log.
 c3x_dry_run() {
   [ -z "$c3x_plans" ] || export ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1
