@@ -6,9 +6,8 @@
 c3x_caps="" c3x_attributes=
 
 # c3x_save_caps FILE
-# Saves the capabilities of FILE in $c3x_caps, or in the temporary file $c3x_attributes. The exit status has no
-# meaning.
-# Paths in /proc/self/fd are skipped. They are used for files in a directory that other users can modify.
+# Saves the Linux capabilities of FILE in $c3x_caps, or on the temporary file $c3x_attributes. Ignore the exit status.
+# Paths in /proc/self/fd are skipped, because callers use them for files that other users could have tampered with.
 c3x_save_caps() {
   case $1 in /proc/self/fd/*) return ;; esac
   if command -v getcap >/dev/null 2>&1 && command -v setcap >/dev/null 2>&1; then

@@ -2,7 +2,8 @@
 # Needs print-xattrs.sh.
 
 # c3x_list_attributes FILE
-# Prints the mode, owner, group, ACL and extended attributes of FILE, as far as the host has the tools. Always succeeds.
+# Prints the mode, owner, group, ACL and extended attributes of FILE. The last two are omitted if getfacl or getfattr
+# is not installed. Always succeeds.
 c3x_list_attributes() {
   stat -Lc '%a %u %g' -- "$1" || :
   getfacl -cpnE -- "$1" || :

@@ -8,11 +8,11 @@ if [ -e "$name" ] && [ ! -L "$name" ]; then
   [ ! -d "$name" ] || refuse 'it is a directory'
   [ -f "$name" ] || refuse 'it is not a regular file'
   old=$(c3x_exec_stat "$c3x_f_mode %u $c3x_f_links %g $c3x_f_perms" "$name") || exit 1
-  # shellcheck disable=SC2086 # The value is five numbers.
+  # shellcheck disable=SC2086 # Word splitting is intended: $old holds five numbers.
   set -- $old
   c3x_is_safe_to touch "$1" "$2" "$3" "$4" || c3x_refuse "$c3x_reason"
   old_mode=$5 old_owner=$2:$4 like_owner=$2:$4
-  # In a shared directory another user may have chosen the set-ID bits, so they are dropped.
+  # Drop the setuid and setgid bits if other users can modify the directory, because an attacker may have set them.
   [ -z "$c3x_shared" ] || case $old_mode in ????) old_mode=${old_mode#?} ;; esac
   like_mode=$old_mode
 fi

@@ -8,7 +8,7 @@
 # the ls of uutils and BusyBox does not mark files that have an ACL.
 
 # c3x_refuse_loss PROPERTY ADVICE
-# Ends the script because a property of the old file cannot be preserved.
+# Exits with an error saying that PROPERTY of the existing file, such as its ACL, would be lost by replacing the file.
 c3x_refuse_loss() { refuse "its $1 cannot be preserved, so it was not changed. $2"; }
 
 # c3x_print_acl FILE...
@@ -16,7 +16,7 @@ c3x_refuse_loss() { refuse "its $1 cannot be preserved, so it was not changed. $
 c3x_print_acl() { getfacl -cpnEs -- "$@" 2>/dev/null; }
 
 # c3x_has_acl FILE...
-# Succeeds if ls(1) marks one of the files with "+".
+# Succeeds if any of the files has an ACL, which "ls -l" shows as a "+" after the permissions.
 c3x_has_acl() {
   case $(LC_ALL=C exec ls -ldL -- "$@") in
     ??????????+* | *'

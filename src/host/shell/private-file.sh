@@ -6,7 +6,7 @@
 # Succeeds if the group and others have no permissions on PATH, and sets $creator to the UID of its owner.
 # Ends the script if PATH cannot be inspected.
 c3x_is_private() {
-  # shellcheck disable=SC2046 # The output is two numbers.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
   set -- $(c3x_exec_stat "$c3x_f_uid_mode" -L "$1")
   creator=${1:?}
   [ $((0x$2 & 63)) = 0 ]
@@ -23,10 +23,10 @@ c3x_make_private() {
   dir=$(mktemp -d ./.conn3x-XXXXXX) && exec 6<"$dir/." || exit 1
   at=/proc/self/fd/6 us=$creator
   [ -d $at ] || at=$dir
-  # shellcheck disable=SC2015 # A failure of either test is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either test fails.
   c3x_is_private "$at" && [ "$creator" = "$us" ] || refuse 'its temporary directory was replaced'
   set -C
-  # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
+  # shellcheck disable=SC2015 # The cleanup is meant to run if any of the commands fails.
   command exec 4>"$at/$1" && chmod 600 "$at/$1" && c3x_rename "$at/$1" "$1" || { rm -f "$at/$1"; rmdir "$dir"; exit 1; }
   set +C
   exec 6<&-

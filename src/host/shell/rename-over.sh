@@ -1,4 +1,4 @@
-# Renames a file or link over another one without following a link to a directory.
+# Provides a rename that replaces the destination itself, even if the destination is a symlink to a directory.
 
 # c3x_rename FROM TO
 # Renames FROM to TO. Both names must begin with "." or "/". $c3x_shared must be non-empty if other users can modify

@@ -6,8 +6,8 @@
 # delete the symlink first, which is safe only if no other user can recreate it before the rename.
 if [ -n "$c3x_shared" ]; then
   c3x_rename "$temp" "$name" || exit 1
-  # Another user may have replaced the temporary file, so the result is compared with the open file.
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+  # Verify that the renamed file is the one we wrote, because another user may have swapped the temporary file.
+  # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   [ "$name" -ef "$held" ] || refuse 'it was replaced during the write'
 elif [ -L "$name" ]; then
   c3x_rename "$temp" "$name" 2>/dev/null || { rm -f -- "$name" && mv -f -- "$temp" "$name"; }

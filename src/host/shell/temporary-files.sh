@@ -30,20 +30,19 @@ c3x_sweep() {
 }
 
 # c3x_sweep_links NAME PHYSICAL_PATH
-# Empties a leftover temporary directory of hard links from a recursive operation (one-by-one.sh).
-# To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0). An entry
-# is deleted only if the parent directory has a hard link of the same name, or if its owner is $c3x_writer_uid, who may
-# have removed that link.
-# The function fails at the first entry that it cannot delete safely.
+# Empties a temporary directory of hard links that an interrupted recursive chmod or chown left behind.
+# To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0). A link is
+# deleted only if the original file still exists in the parent directory, or if it belongs to the user who could have
+# deleted the original ($c3x_writer_uid). The function fails at the first link that it cannot delete safely.
 c3x_sweep_links() {
   cd -P -- "$1" && [ "$PWD" = "$2" ] || return
-  # shellcheck disable=SC2046 # The output is two numbers.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
   set -- $(c3x_stat "$c3x_f_uid_mode" .)
   [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0xfff)) -eq $((0x1c0)) ] || return
   for t in ./* ./.[!.]* ./..?*; do
     [ -e "$t" ] || [ -L "$t" ] || continue
     if [ -d "$t" ] && ! [ -L "$t" ]; then return 1; fi
-    # shellcheck disable=SC2046 # The output is one word for each path.
+    # shellcheck disable=SC2046 # Word splitting is intended: stat prints one word for each path.
     set -- $(c3x_stat %d:%i:%u "$t" "../${t#./}")
     [ "$1" = "${2-}" ] || [ "${1##*:}" = "$c3x_writer_uid" ] || return
     rm -f -- "$t"

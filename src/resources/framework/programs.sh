@@ -9,5 +9,5 @@ c3x_fail() { printf '%s\n' "$@" >&2; exit 1; }
 c3x_has() { command -v "$1" >/dev/null 2>&1; }
 
 # c3x_need PROGRAM
-# Exits with 1 and a message unless PROGRAM is installed.
+# Exits with an error message if PROGRAM is not installed.
 c3x_need() { c3x_has "$1" || c3x_fail "$1 is not installed: install it in an earlier step"; }

@@ -1,5 +1,5 @@
-# Prints sections of a query's response without starting a process. Requires programs.sh, and c3x_section from
-# query-output-sections.ts.
+# Helpers that print files and other host data as named output sections, which the controller parses. They use only
+# shell builtins. Requires programs.sh, and c3x_section from query-output-sections.ts.
 
 # c3x_show_as NAME FILE
 # Prints FILE as the section NAME, or nothing if FILE is not a readable regular file. It follows symbolic links and adds
@@ -11,9 +11,9 @@ c3x_show_as() {
 }
 
 # c3x_show FILE...
-# Like c3x_show_as, with the path of each file as the name of its section.
+# Prints each readable file in its own output section, which is named after the file's path.
 c3x_show() { for c3x_shown do c3x_show_as "$c3x_shown" "$c3x_shown"; done; }
 
 # c3x_programs PROGRAM...
-# Prints an empty section "program PROGRAM" for each program that is installed. Always succeeds.
+# Reports which of the programs are installed, by printing the section header "program NAME" for each. Always succeeds.
 c3x_programs() { for c3x_program do ! c3x_has "$c3x_program" || c3x_section "program $c3x_program"; done; }

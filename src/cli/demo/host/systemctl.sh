@@ -14,7 +14,7 @@ properties="" value_only="" quiet="" now="" command="" names=""
 fail() { echo "$1" >&2; exit "$2"; }
 
 # unit_name NAME
-# Prints NAME with the default suffix .service.
+# Prints the unit name, and appends .service if NAME does not have a suffix.
 unit_name() { case $1 in *.*) printf '%s\n' "$1" ;; *) printf '%s.service\n' "$1" ;; esac; }
 
 # checksum UNIT
@@ -22,7 +22,7 @@ unit_name() { case $1 in *.*) printf '%s\n' "$1" ;; *) printf '%s.service\n' "$1
 checksum() { cksum <"$units/$1" 2>/dev/null; }
 
 # note_loaded UNIT
-# Records that the current unit file is loaded.
+# Saves the checksum of the unit file, so that a later edit is reported as NeedDaemonReload=yes.
 note_loaded() { [ -d "$state/$1" ] || mkdir -p "$state/$1"; checksum "$1" >"$state/$1/loaded"; }
 
 # new_invocation
@@ -54,7 +54,7 @@ stop() { must_exist "$1"; rm -f "$state/$1/active"; }
 restart() { not_masked "$1" restart; stop "$1"; start "$1"; }
 
 # reload UNIT
-# Appends a line to the file "reloads". Exits unless the unit is running.
+# Simulates a reload by appending a line to the unit's "reloads" file. Exits with an error if the unit is not running.
 reload() {
   must_exist "$1"
   is_active "$1" || fail "Job for $1 invalid: $1 is not active, cannot reload." 1
@@ -71,16 +71,16 @@ disable() { must_exist "$1"; rm -f "$state/$1/enabled"; }
 
 # mask UNIT
 # Masks the unit.
-# shellcheck disable=SC2317 # It is called through $command.
+# shellcheck disable=SC2317 # This function is called indirectly, through $command.
 mask() { mkdir -p "$state/$1"; : >"$state/$1/masked"; }
 
 # unmask UNIT
 # Unmasks the unit.
-# shellcheck disable=SC2317 # It is called through $command.
+# shellcheck disable=SC2317 # This function is called indirectly, through $command.
 unmask() { rm -f "$state/$1/masked"; }
 
 # daemon_reload
-# Records that all current unit files are loaded.
+# Simulates "systemctl daemon-reload" by saving the current checksum of every unit file.
 daemon_reload() { for file in "$units"/*; do [ -f "$file" ] && note_loaded "$(basename "$file")"; done; }
 
 # property UNIT NAME
@@ -150,7 +150,7 @@ for unit in $names; do
     try-restart) if is_active "$unit"; then restart "$unit"; fi ;;
     reload-or-restart) if is_active "$unit"; then reload "$unit"; else start "$unit"; fi ;;
     enable)
-      # shellcheck disable=SC3044 # This is the function above, not the builtin of bash.
+      # shellcheck disable=SC3044 # This is the function above, not the bash builtin.
       enable "$unit"
       if [ -n "$now" ]; then start "$unit"; fi ;;
     disable) disable "$unit"; if [ -n "$now" ]; then stop "$unit"; fi ;;

@@ -31,7 +31,7 @@ c3x_f_uid_mode="%u $c3x_f_mode" c3x_f_details="$c3x_f_perms %u %g $c3x_f_size $c
 $c3x_f_names"
 
 # c3x_is_trusted UID
-# Succeeds for root and for the effective user.
+# Succeeds if UID is root or the user that this script runs as. All other users are treated as potential attackers.
 c3x_is_trusted() { [ "$1" = 0 ] || [ "$1" = "$c3x_euid" ]; }
 
 # c3x_is_own_group UID GID
@@ -66,7 +66,7 @@ c3x_check_ancestors() {
     set -- "$@" "$c3x_up"
   done
   c3x_levels=$# c3x_reason='is inaccessible: its parent directories cannot be inspected' c3x_cause=
-  # shellcheck disable=SC2046 # The output is three numbers for each directory.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints three numbers for each directory.
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
   c3x_owner=$1 c3x_writer_uid="" c3x_restricted="" c3x_below="" c3x_passed=

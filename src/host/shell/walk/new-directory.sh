@@ -1,8 +1,9 @@
-# Creates a directory, and verifies that the script has entered the directory that it created. mkdir(1) returns no descriptor,
-# so a user who can rename entries of the parent can put another directory in its place before cd runs. Needs ancestors.sh.
+# Creates a directory and verifies that it was not swapped before the script entered it. Any user with write access to
+# the parent could replace the directory between mkdir and cd. Needs ancestors.sh.
 
 # c3x_is_empty
-# Succeeds if the working directory has no entries. The dot keeps $(...) from dropping a name that consists of newlines.
+# Succeeds if the working directory is empty. The trailing dot stops $(...) from stripping a file name that consists
+# only of newlines.
 c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
 
 # c3x_mkdir UMASK NAME
@@ -26,7 +27,7 @@ c3x_mkdir() (
 # compares with that.
 c3x_is_new_directory() {
   c3x_reason='was not created because a new directory in its path was replaced. Find out who renamed it'
-  # shellcheck disable=SC2046 # The output is two numbers.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
   set -- "$1" $(c3x_stat "$c3x_f_uid_mode" .)
   [ $# -eq 3 ] || return 1
   [ "$2 $((0x$3 & 0777))" != "$c3x_euid $((0777 & ~$1))" ] || return 0

@@ -1,4 +1,4 @@
-# Reports a refused path on standard error. Needs safe-walk.sh.
+# Prints an error message for a path that is unsafe or inaccessible. Needs safe-walk.sh.
 
 # c3x_print_error SUBJECT REASON
 # Prints both arguments on one line. If $c3x_cause is set, it also prints the machine-readable line that

@@ -14,7 +14,7 @@
 # "search-denied" or empty (see diagnostics/failure-cause.ts). It is empty after a success.
 
 # c3x_read_euid
-# Sets $c3x_euid to the effective UID. On Linux it starts no process.
+# Sets $c3x_euid to the effective UID. On Linux it reads /proc to avoid starting a process.
 c3x_read_euid() {
   if [ -r /proc/self/status ]; then
     # The separator is a tab.
@@ -23,13 +23,13 @@ c3x_read_euid() {
   c3x_euid=$(id -u)
 }
 
-# The UID is cached, because several queries may run in the same shell process.
+# Cache the effective UID, because the same shell process may run this library several times.
 [ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
 c3x_created=0 c3x_links_followed=0 c3x_cause=
 
 # c3x_cd_physical DIR
-# Enters DIR, which must not contain symbolic links, and sets the variables of c3x_check_ancestors.
-# Returns 1 and sets $c3x_reason if that fails.
+# Changes into DIR, which must not contain symbolic links, and calls c3x_check_ancestors to find out who can modify it.
+# On failure, it returns 1 and stores the error message in $c3x_reason.
 c3x_cd_physical() {
   c3x_reason='is inaccessible: a parent directory cannot be entered or has just changed' c3x_cause=
   if [ -d "$1/" ] && ! [ -x "$1/" ]; then c3x_reason='is in a directory that the user cannot access' c3x_cause=search-denied; fi
@@ -48,7 +48,8 @@ c3x_cd() {
 }
 
 # c3x_resolve DIR
-# Resolves DIR one component at a time. Sets $c3x_reached, $c3x_rest and the exit status as c3x_cd describes.
+# Resolves DIR one component at a time, and refuses symlinks that another user could have planted. Sets $c3x_reached to
+# the part of the path that exists and $c3x_rest to the missing part. The exit status is the same as for c3x_cd.
 c3x_resolve() {
   c3x_rest=${1#/}/ c3x_reached="" c3x_cause=
   while [ -n "$c3x_rest" ]; do
@@ -90,7 +91,7 @@ c3x_read_link() {
   if [ -n "$c3x_shared" ]; then c3x_reason="$c3x_reason because non-root users can change it" c3x_cause=unsafe-path; return 1; fi
   c3x_u=$(c3x_stat %u "./$2") || return 1
   c3x_is_trusted "$c3x_u" || { c3x_reason="$c3x_reason because it belongs to user $c3x_u" c3x_cause=unsafe-path; return 1; }
-  # The x protects newlines at the end of the target.
+  # Append an x so that $(...) does not strip trailing newlines from the link target.
   c3x_link_target=$(readlink "./$2" && printf x) || return 1
   c3x_link_target=${c3x_link_target%?x}
 }
@@ -115,7 +116,7 @@ c3x_cd_create() {
     elif [ -d "./$c3x_part" ]; then c3x_created=0
     else return 1; fi
     c3x_reached=$c3x_reached/$c3x_part
-    # shellcheck disable=SC2015 # A failure of either command is an error.
+    # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
     cd -P -- "./$c3x_part" && [ "$PWD" = "$c3x_reached" ] || { c3x_created=0; return 1; }
     # shellcheck disable=SC2015 # The checks below need both conditions.
     [ -n "$c3x_shared" ] && [ "$c3x_created" -gt 0 ] || continue

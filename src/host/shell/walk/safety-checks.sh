@@ -78,22 +78,22 @@ c3x_writer_in_group() {
 }
 
 # c3x_is_cwd_safe_to OPERATION
-# Like c3x_is_safe_to, for the working directory itself. An empty directory discloses nothing, so it is always safe.
-# Afterwards the variables of c3x_check_ancestors describe the parent.
+# Succeeds if OPERATION (see c3x_is_safe_to) is safe on the working directory itself. An empty directory is always
+# safe, because it has no content to expose. As a side effect, it runs c3x_check_ancestors on the parent directory.
 c3x_is_cwd_safe_to() {
-  # shellcheck disable=SC2046 # The output is four numbers.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints four numbers.
   set -- "$1" $(c3x_stat "$c3x_f_mode %u 1 %g" .)
   c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || return 1
   c3x_is_safe_to "$@" || c3x_is_empty
 }
 
 # c3x_with_open_file COMMAND...
-# Runs COMMAND in a subshell with "./$c3x_name" open as descriptor 5, after c3x_cd_parent. The output and the exit status are
-# those of COMMAND. Another user may have replaced the file with a FIFO, which blocks open(2). In a shared directory a watchdog
-# therefore kills the subshell unless the file is open within five seconds.
+# Opens "./$c3x_name" on descriptor 5 and runs COMMAND in a subshell. Call c3x_cd_parent first.
+# An attacker could replace the file with a FIFO, which would make open(2) hang. If other users can modify the
+# directory, a watchdog therefore kills the subshell when opening takes more than five seconds.
 c3x_with_open_file() (
   if [ -n "$c3x_writer_uid" ] && [ -d /proc/1 ]; then
-    # $$ would be the parent shell.
+    # Read the subshell's PID from /proc, because $$ holds the PID of the parent shell.
     read -r c3x_pid c3x_x </proc/self/stat || exit
     (
       cd / && c3x_s="" c3x_x=
@@ -133,8 +133,8 @@ c3x_is_fd_safe_to() {
 }
 
 # c3x_sha256 [exec]
-# Prints a line that begins with the SHA-256 of standard input. Inside $(...), "exec" saves a process.
-# Returns 1 if the host has no tool for it.
+# Prints a line that begins with the SHA-256 hash of standard input. Pass "exec" inside $(...) to avoid an extra fork.
+# Returns 1 if no hashing tool is installed.
 c3x_sha256() {
   if command -v sha256sum >/dev/null 2>&1; then "$@" sha256sum
   elif command -v shasum >/dev/null 2>&1; then shasum -a 256

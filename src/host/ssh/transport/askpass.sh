@@ -18,7 +18,8 @@ case $1 in
 esac
 [ -n "$secret" ] || exit 1
 for attempt in $attempts; do
-  # A directory beside this program marks the attempt as used.
+  # Record each attempt by creating a marker directory next to this script. mkdir fails if the attempt was already
+  # used.
   mkdir "$0.$attempt.$hop" 2>/dev/null || continue
   printf '%s\n' "$secret"
   exit

@@ -1,9 +1,8 @@
-# Reads the authorized keys files that sshd uses for a user. Needs the section functions, print-text-file.sh and
-# home-file.sh.
+# Reads the authorized keys files that sshd uses for a user. Needs c3x_section, print-text-file.sh and home-file.sh.
 #
-# The % tokens and the default files follow sshd_config(5). The default applies if sshd -T fails, for example without
-# root. The client address is reserved for documentation (RFC 5737), so Match Address blocks do not apply. OpenSSH 10
-# expands globs.
+# The paths come from "sshd -T". If that fails, for example without root, the defaults from sshd_config(5) are used.
+# sshd is given a dummy client address (RFC 5737) so that Match Address blocks do not apply. Globs in the paths are
+# expanded, as in OpenSSH 10.
 
 # c3x_print_other_key_files USER
 # Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section

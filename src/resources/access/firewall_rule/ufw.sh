@@ -1,5 +1,5 @@
-# Prints ufw's settings and stored rules as the sections "ufw", "ufw4" and "ufw6". If ufw is enabled, it also prints the running
-# rules. It prints nothing if ufw is not installed. Needs the functions of sections.sh.
+# Prints ufw's settings and its saved IPv4 and IPv6 rules. If ufw is enabled, it also prints the live iptables rules.
+# The output is empty if ufw is not installed. Needs sections.sh.
 if c3x_has ufw; then
   c3x_show_as ufw /etc/ufw/ufw.conf
   c3x_show_as ufw /etc/default/ufw

@@ -1,4 +1,5 @@
-# Changes sshd's configuration, and rolls the change back. Needs c3x_clone_file of clone-file.sh, and sshd in PATH.
+# Helper functions for applying a change to sshd's configuration and for rolling it back. Needs clone-file.sh, and sshd
+# must be in PATH.
 
 # c3x_replace FILE COMMAND...
 # Replaces FILE atomically with the output of COMMAND. On failure, FILE is unchanged. Conn3x's regular file upload
@@ -6,7 +7,7 @@
 c3x_replace() {
   file=$(readlink -f "$1") || return
   shift
-  # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
+  # shellcheck disable=SC2015 # The cleanup is meant to run if any of the commands fails.
   { [ ! -e "$file" ] || c3x_clone_file "$file" "$file.conn3x~"; } && "$@" >"$file.conn3x~" && sync "$file.conn3x~" &&
     mv -f "$file.conn3x~" "$file" || { rm -f "$file.conn3x~"; return 1; }
 }

@@ -1,4 +1,4 @@
-# Reads entries of shadow(5). Needs c3x_section from query-output-sections.ts.
+# Reads password hashes and account expiry dates from /etc/shadow. Needs c3x_section from query-output-sections.ts.
 
 # c3x_shadow NAMES HASH_NAMES
 # Prints NAME:HASH:EXPIRY for each of NAMES as the section "shadow", or the section "unreadable" if the file cannot be read.

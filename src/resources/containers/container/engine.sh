@@ -1,8 +1,9 @@
-# Chooses a container engine and inspects its objects. Needs c3x_section and programs.sh.
+# Selects Docker or Podman, and inspects containers and related objects. Needs c3x_section and programs.sh.
 
 # c3x_choose_engine ENGINE
-# Sets c3x_engine to ENGINE, or to the installed engine if ENGINE is empty, and prints it in the section "engine".
-# Exits with 1 if the engine is missing or ambiguous. A docker without dockerd beside Podman is Podman's emulation of it.
+# Sets $c3x_engine to ENGINE (docker or podman) and prints it. If ENGINE is empty, it detects the installed engine, and
+# exits with 1 if it finds both or neither. If Podman is installed and dockerd is not, any docker command is assumed to
+# be Podman's Docker wrapper.
 c3x_choose_engine() {
   c3x_engine=$1
   if [ "$1" ]; then c3x_need "$1"
@@ -18,8 +19,8 @@ c3x_choose_engine() {
 }
 
 # c3x_inspect TYPE NAME...
-# Runs the engine's inspect command. Sets c3x_inspected to its JSON, the character 0x1e and, if it failed, its error output.
-# Prints the same text in the section "inspected".
+# Runs a command such as "docker container inspect NAME...". Prints the JSON output, followed by the separator 0x1e and
+# any error message, and also stores this text in $c3x_inspected.
 c3x_inspect() {
   c3x_type=$1; shift
   c3x_inspected=$(

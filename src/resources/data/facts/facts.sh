@@ -18,7 +18,7 @@ c3x_first_lines() {
 }
 
 {
-  # The operating system.
+  # Collect operating system facts.
   c3x_tag_file os /etc/os-release || c3x_tag_file os /usr/lib/os-release
   echo "uname $(uname -nrm)"
   echo "fqdn $(hostname -f)"
@@ -31,7 +31,7 @@ c3x_first_lines() {
   else echo 'timezone UTC'; fi
   who | c3x_tag who
 
-  # The hardware.
+  # Collect hardware facts.
   echo "cpus $(getconf _NPROCESSORS_ONLN || nproc)"
   grep -E '^(Mem|Swap)Total:' /proc/meminfo
   echo "virtualization $(systemd-detect-virt)"
@@ -42,7 +42,7 @@ c3x_first_lines() {
   done
   sed -n 's|^/|mount /|p' /proc/mounts
 
-  # The network. With -o, ip(8) prints one line per entry. If ip is not installed, GNU hostname provides the addresses.
+  # Collect network facts. "ip -o" prints one line per entry. If ip is not installed, fall back to "hostname -I".
   for d in /sys/class/net/*; do
     [ -e "$d/mtu" ] && printf 'link %s|' "${d##*/}" && c3x_first_lines "$d/address" "$d/mtu" "$d/operstate"
   done

@@ -1,5 +1,5 @@
-# Locates the paths that other steps manage in a directory with purge or recurse. $d is the real path of that
-# directory.
+# Helps a recursive purge or permission change skip the paths that other steps manage. $d is the real path of the
+# directory being processed.
 
 # c3x_locate DIRECTORY NAME
 # Resolves DIRECTORY/NAME, whose directories need not exist yet. If the result is below $d, it sets $m to a pattern for the -path

@@ -1,4 +1,5 @@
-# Reports the entries at the paths of links. Needs safe-walk.sh and squatting-check.sh.
+# Reports whether each managed link exists, or whether a file or directory is in its place. Needs safe-walk.sh and
+# squatting-check.sh.
 
 # c3x_print_links DIRECTORY NAME TARGET...
 # For each NAME and TARGET pair, prints a word that gives the type of the entry. TARGET is empty for a symbolic link.

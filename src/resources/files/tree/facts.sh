@@ -1,15 +1,16 @@
-# Reports the entries of a tree. Needs sections.sh, safe-walk.sh, safety-checks.sh, enter.sh and c3x_report_squatter.
+# Reads the current state of the files in a managed directory tree. Needs sections.sh, safe-walk.sh, safety-checks.sh,
+# enter.sh and c3x_report_squatter.
 
 # c3x_refuse REASON
-# Reports the tree as unreadable with $c3x_cause, and ends its subshell.
+# Reports that the directory tree cannot be read, with REASON and the error code $c3x_cause, and exits the subshell.
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 
-# The stat format for the owner, the group and the name: on Linux, and on BSD.
+# Choose the stat format that prints OWNER:GROUP:FILENAME. It differs between Linux and BSD.
 if [ -d /proc/1 ]; then c3x_words=%U:%G:%n; else c3x_words=%Su:%Sg:%N; fi
 
 # c3x_enter_tree PATH FOLLOW
-# Enters the root of a tree, prints its real path, and begins the section "entries". FOLLOW is y or n. Ends the subshell without
-# any section if the root is missing.
+# Changes into the top directory of the tree, prints its real path, and starts the "entries" section of the output.
+# FOLLOW is "y" to follow a symlink at PATH, or "n". If PATH does not exist, the subshell exits without output.
 c3x_enter_tree() {
   c3x_cd_parent "$1" "$2" || { [ $? -ne 2 ] || exit; c3x_refuse "$c3x_reason"; }
   [ ! -L "./$c3x_name" ] || c3x_refuse 'is a symbolic link, which is followed only with follow = true'
@@ -38,6 +39,7 @@ c3x_print_entries() {
 }
 
 # c3x_check_target ./NAME TARGET
-# Prints "leads:./NAME" if the symbolic link has that target. The dot preserves newlines at the end of the actual target.
+# Prints "leads:./NAME" if the symlink NAME points to TARGET. The appended dot stops $(...) from stripping trailing
+# newlines.
 c3x_check_target() { if [ "$(readlink "$1" && echo .)" = "$2
 ." ]; then printf 'leads:%s\n' "$1"; fi; }

@@ -1,4 +1,4 @@
-# Defines the action that one-by-one.sh calls to delete entries of a tree.
+# Defines the callback that one-by-one.sh uses to delete files from a managed directory tree.
 
 # c3x_act NAME...
 # Deletes the named files, links and empty directories. A non-empty directory is kept without an error.

@@ -6,7 +6,7 @@ for level in 1 2 3; do
   # shellcheck disable=SC2015 # The search continues only if both conditions hold.
   [ -z "$connection" ] && [ -r "/proc/$pid/environ" ] || break
   connection=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=//p')
-  # The fourth field is the parent's ID (proc_pid_stat(5)).
+  # The fourth field of /proc/PID/stat is the parent PID (proc_pid_stat(5)).
   read -r x x x pid x <"/proc/$pid/stat"
 done
 c3x_section connection "$connection"

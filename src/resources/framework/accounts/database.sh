@@ -1,8 +1,8 @@
 # Reads the users and groups of a host. Requires c3x_section from query-output-sections.ts.
 
 # c3x_print_database DATABASE NAME...
-# Prints /etc/DATABASE as the section DATABASE, which is "passwd" or "group". Names that are not in the file are looked up with
-# getent(1) and printed as the section other-DATABASE. No process is started if all names are local. Ignore the exit status.
+# Prints /etc/passwd or /etc/group, depending on DATABASE. Any NAME that is not in the file, such as an LDAP user, is
+# looked up with getent(1) and printed in a separate output section. Ignore the exit status.
 c3x_print_database() {
   c3x_file=$1
   shift

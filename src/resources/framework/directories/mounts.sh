@@ -2,9 +2,9 @@
 # reveals it.
 
 # c3x_print_mounts DIR
-# Prints the mount points at or below DIR, one on each line. DIR is a physical path without a trailing slash.
-# It fails if /proc/self/mountinfo cannot be read.
-# The mount point is the fifth field, in which blanks and backslashes are octal escapes (proc_pid_mountinfo(5)).
+# Prints the mount points at or below DIR, one per line. DIR must not contain symlinks or end with a slash.
+# The paths come from the fifth field of /proc/self/mountinfo, which encodes whitespace and backslashes as octal
+# escapes (proc_pid_mountinfo(5)). The function fails if that file cannot be read.
 c3x_print_mounts() {
   while IFS=' ' read -r _ _ _ _ m _; do
     case $m in

@@ -8,7 +8,7 @@ c3x_not_moved() (
   unset IFS
   c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_reason"
   [ -n "$c3x_writer_uid" ] || exit 0
-  # shellcheck disable=SC2046 # The output is two numbers for each path.
+  # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers for each path.
   set -- $(c3x_stat "$c3x_f_uid_mode" . ..)
   [ $# -eq 4 ] || c3x_refuse 'was modified during the operation'
   [ "$1" != "$c3x_writer_uid" ] && [ $((0x$4 & 0x200)) -eq 0 ] || exit 0

@@ -26,29 +26,29 @@ c3x_visit_entries() {
 }
 
 # c3x_merge_status STATUS
-# Stores STATUS in $c3x_status, unless that variable already holds a failure.
+# Stores STATUS in $c3x_status, but does not overwrite an earlier failure (status 1).
 c3x_merge_status() { [ "$c3x_status" -eq 1 ] || c3x_status=$1; }
 
 # c3x_report_skipped PATH
-# Prints PATH and $c3x_reason to standard error.
+# Prints a message to standard error that explains why PATH was skipped ($c3x_reason) and how to fix it.
 c3x_report_skipped() { printf '%s %s. %s\n' "$1" "$c3x_reason" 'Set its owner and mode manually, remove it, or add it to keep.' >&2; }
 
 # c3x_act_inside NAME
-# Runs "c3x_act ." from inside a subdirectory, because directories cannot be hard-linked. Returns 3 if the operation is
-# not safe.
+# Changes into the subdirectory NAME and runs the c3x_act callback on ".", so that another user cannot swap the
+# directory in the meantime. Returns 3 if the directory was skipped as unsafe.
 c3x_act_inside() (
-  # shellcheck disable=SC2015 # A failure of either command is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   cd -P -- "$1" && [ "$PWD" = "$c3x_here/${1#./}" ] || c3x_fail_changed "$c3x_here/${1#./}"
   c3x_is_cwd_safe_to "$c3x_operation" || { c3x_report_skipped "$PWD"; exit 3; }
   c3x_act .
 )
 
 # c3x_act_on_links NAME...
-# Hard-links files into the directory $c3x_private, and calls c3x_act on the links that pass the safety check. The
-# source directory must be open as descriptor 8. Call this function in a subshell, because it exits with the status that
-# c3x_visit_entries describes and removes the links on exit.
+# Hard-links files into the temporary directory $c3x_private, where other users cannot swap them, and calls c3x_act on
+# those that pass the safety check. The source directory must be open on descriptor 8. Run this function in a subshell,
+# because it exits when done: with 0 on success, 3 if a file was skipped, or 1 on failure.
 c3x_act_on_links() {
-  # shellcheck disable=SC2015 # A failure of either command is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   cd -P -- "./$c3x_private" && [ "$PWD" = "$c3x_here/$c3x_private" ] || c3x_fail_changed "$c3x_here"
   # The directory must be empty, belong to the effective user, and grant nothing to the group and others (0x3f).
   set -- "$(c3x_stat "$c3x_f_uid_mode" . && ls -A)" "$@"
@@ -74,7 +74,7 @@ c3x_act_on_links() {
     set -- "$@" "./${f#/proc/self/fd/8/}"
   done
   [ "$c3x_seen" = "$(c3x_stat '%d:%i' "$@")" ] || c3x_fail_changed "$c3x_here"
-  # shellcheck disable=SC2015 # A failure of either command is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   c3x_seen=$(c3x_stat "$c3x_f_mode:%u:$c3x_f_links:%g" "$@") && [ -n "$c3x_seen" ] || c3x_fail_changed "$c3x_here"
   for c3x_one in $c3x_seen; do
     f=$1
@@ -91,7 +91,7 @@ c3x_act_on_links() {
 }
 
 # c3x_is_linked_safe_to OPERATION MODE:UID:LINKS:GID
-# Like c3x_is_safe_to, but does not count the link in the private directory.
+# Calls c3x_is_safe_to with the link count reduced by one, to ignore the temporary hard link that this script created.
 c3x_is_linked_safe_to() {
   set -- "$1" "${2%%:*}" "${2#*:}"
   set -- "$1" "$2" "${3%%:*}" "${3#*:}"

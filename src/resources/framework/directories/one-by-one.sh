@@ -35,7 +35,7 @@ c3x_visit_directory() {
   done
   [ -d "$c3x_dir" ] || return 0
   c3x_here=$c3x_tree${c3x_dir#.}
-  # shellcheck disable=SC2015 # A failure of either command is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   cd -P -- "$c3x_dir" && [ "$PWD" = "${c3x_here:-/}" ] || c3x_fail_changed "$c3x_here"
   for f do
     shift

@@ -1,4 +1,4 @@
-# An action for one-by-one.sh that refuses directories which another user may have moved into a tree.
+# A callback for one-by-one.sh that blocks the deletion of directories that an attacker may have moved into the tree.
 
 # c3x_act NAME...
 # Each NAME is a non-empty subdirectory that belongs to a trusted user. Succeeds if the working directory also belongs to

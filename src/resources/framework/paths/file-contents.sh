@@ -2,8 +2,8 @@
 # The caller sets $c3x_max_size to the size in bytes above which a file is skipped.
 
 # c3x_print_content PATH
-# Prints one file that another user may be able to replace. $c3x_follow is "y" to follow a trusted link at PATH.
-# It fails silently unless the file is regular, readable, small enough and safe to read.
+# Prints the content of a file while guarding against symlink attacks. Set $c3x_follow to "y" to follow a trusted
+# symlink at PATH. Fails silently if the file is not a readable regular file, is too large, or is unsafe to read.
 c3x_print_content() (
   c3x_cd_parent "$1" "$c3x_follow" && [ ! -L "./$c3x_name" ] && [ -f "./$c3x_name" ] && [ -r "./$c3x_name" ] &&
     c3x_with_open_file c3x_print_small
@@ -12,7 +12,7 @@ c3x_print_content() (
 # c3x_print_small
 # Prints the file that is open as descriptor 5. It fails if the file is too large or not safe to read.
 c3x_print_small() {
-  # shellcheck disable=SC2046 # Each field is an argument. The ninth is the size.
+  # shellcheck disable=SC2046 # The stat output is deliberately split into arguments. The ninth is the size.
   set -- $(c3x_stat_fd)
   c3x_is_fd_safe_to read "$@" && [ "$9" -le "$c3x_max_size" ] && cat <&5
 }

@@ -55,7 +55,7 @@ c3x_inspect_path() (
 )
 
 # c3x_print_owner PATH
-# Prints UID:NAME of the owner.
+# Prints the owner of PATH in the form UID:NAME.
 c3x_print_owner() { c3x_stat "%u:${c3x_f_names%%"$c3x_nl"*}" "$1"; }
 
 # c3x_print_real_path PATH STATUS
@@ -71,13 +71,13 @@ c3x_print_real_path() {
 }
 
 # c3x_print_unreadable
-# Prints a line with "!u" and $c3x_cause, and a line with $c3x_reason.
-# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+# Reports that the path cannot be inspected. Prints "!u" and the error code, then the error message on the next line.
+# shellcheck disable=SC2031 # This function runs in the same subshell that sets these variables.
 c3x_print_unreadable() { echo "!u $c3x_cause"; printf %s "$c3x_reason" | tr '\n' ' '; echo; }
 
 # c3x_describe TYPE
-# Prints the description of the object $p without opening it.
-# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+# Prints the type, mode, owner and size of the path $p without opening it.
+# shellcheck disable=SC2031 # This function runs in the same subshell that sets these variables.
 c3x_describe() {
   c3x_reason='changed while it was being read'
   if r=$(c3x_stat "$c3x_f_details" "$p"); then
@@ -88,20 +88,21 @@ c3x_describe() {
 }
 
 # c3x_describe_fd
-# Prints the description of the file that is open as descriptor 5. It fails without output if stat(1) or the hash fails.
-# shellcheck disable=SC2031 # It runs inside the subshell of c3x_inspect_path.
+# Prints the metadata of the file that is open on descriptor 5, plus its hash and content if requested. Fails without
+# output if stat(1) or hashing fails.
+# shellcheck disable=SC2031 # This function runs in the same subshell that sets these variables.
 c3x_describe_fd() {
   r=$(c3x_stat_fd) || return
-  # shellcheck disable=SC2086 # Each field is an argument. The ninth is the size.
+  # shellcheck disable=SC2086 # The stat output is deliberately split into arguments. The ninth is the size.
   set -- $r
   c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   s=
-  # A size of eight or more digits (10 MB) is reported as a slow read. See slow-read.ts.
+  # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-read.ts.
   case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
-  # Reading one extra byte detects a file that has grown.
+  # Read one byte more than the expected size, so that the controller can detect a file that has grown.
   if [ -z "$h" ] && [ "$9" -le "${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi
 }

@@ -16,7 +16,7 @@ c3x_require_owned() (
 '
   ancestors=$IFS/
   c3x_trace "$2"
-  # shellcheck disable=SC2015 # A failure of either command is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
   owner=$(stat -c %u -- "$at") && found=$(stat -c '%u %g %A %n' -- $ancestors) || c3x_fail_unverifiable "$2" 'it has changed'
   traced=$ancestors ancestors=$IFS/ acls=
   c3x_trace "$2"

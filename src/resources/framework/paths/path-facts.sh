@@ -17,7 +17,8 @@ c3x_print_types() {
     elif [ -e "$p" ]; then echo o
     else
       q=$p
-      # Finds the nearest existing ancestor. A path without a slash, which an edited state may contain, also ends the loop.
+      # Find the nearest existing ancestor. The loop also ends if a hand-edited state file supplied a path without a
+      # slash.
       while case $q in */*) q=${q%/*} ;; *) q= ;; esac; [ -n "$q" ] && ! [ -e "$q" ]; do :; done
       if [ -n "$q" ] && [ -d "$q" ] && ! [ -x "$q" ]; then echo u; else echo a; fi
     fi
@@ -25,7 +26,8 @@ c3x_print_types() {
 }
 
 # c3x_stat_all WORD...
-# Prints the metadata of each path of type d, f, n or o in the stat format $c3x_f_details, and saves it in $c3x_stats.
+# Prints the mode, owner, size and link count of all existing paths with one stat call, and saves the output in
+# $c3x_stats. Symlinks and paths that c3x_inspect_path has already reported are skipped.
 c3x_stat_all() {
   for p do
     shift
@@ -37,16 +39,15 @@ c3x_stat_all() {
 }
 
 # c3x_hash_all WORD...
-# Prints a line that begins with the SHA-256 hash for each path of type f. If no hashing tool is installed, it prints an
-# error message instead.
+# Prints the SHA-256 hash of each readable regular file, except those that c3x_inspect_path has already reported.
+# Prints an error if no hashing tool is installed.
 c3x_hash_all() {
   for p do
     shift
     if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  # Hashing up to a hundred large files takes time, so report a slow read if any file has a size of at least eight
-  # digits (10 MB). See slow-read.ts.
+  # Warn the controller that hashing may be slow if any file is 10 MB or larger (eight digits). See slow-read.ts.
   case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   if command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi

@@ -76,7 +76,7 @@ $1 == "other" || ($1 == "user" && $2 != "" && $2 != 0 && $2 != u) || ($1 == "gro
 }
 
 # c3x_scan_ancestor PATH
-# Runs c3x_scan with the role "ancestor". It is a callback for c3x_trace.
+# Exits with 1 if another user can tamper with the parent directory PATH. Used as a callback for c3x_trace.
 c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
 
 # c3x_trace PATH [CHECK]
@@ -109,7 +109,7 @@ c3x_trace() {
     case $ancestors$IFS in *"$IFS$at/$part$IFS"*) ;; *) ancestors=$ancestors$IFS$at/$part ;; esac
     if [ -L "$at/$part" ]; then
       hops=$((hops + 1))
-      # shellcheck disable=SC2015 # A failure of either command is an error.
+      # shellcheck disable=SC2015 # The error branch is meant to run if either command fails.
       [ $hops -le 40 ] && to=$(readlink "$at/$part" && echo /) || c3x_fail_unverifiable "$1" 'its symbolic links cannot be resolved'
       case $to in /*) at= ;; esac
       rest=${to%?/}/$rest
@@ -132,7 +132,7 @@ c3x_check_paths() (
   while [ $# -gt 0 ]; do
     ancestors=$IFS/ entries="" trees=
     for path do
-      # shellcheck disable=SC2015 # A path is an entry unless all three conditions hold.
+      # shellcheck disable=SC2015 # The path is checked non-recursively if any of the three conditions fails.
       c3x_trace "$path" c3x_scan_ancestor && [ "$extent" = tree ] && [ -d "$at" ] || { entries=$entries$IFS$at; continue; }
       for tree in $scanned; do case $at/ in "$tree"/*) continue 2 ;; esac; done
       trees=$trees$IFS$at scanned=$scanned$IFS$at
@@ -147,8 +147,8 @@ c3x_check_paths() (
 )
 
 # c3x_require_trusted PATH...
-# Checks the paths, including their parent directories and any symbolic links that they pass through. A missing path
-# passes the check if no other user can create it.
+# Fails if another user can modify any of the paths, their parent directories, or a symlink along the way. A missing
+# path is accepted if other users cannot create it.
 c3x_require_trusted() { c3x_check_paths entry "$@"; }
 
 # c3x_require_trusted_tree PATH...

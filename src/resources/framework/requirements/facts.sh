@@ -37,7 +37,7 @@ c3x_print_space() {
   for p do
     shift
     while [ -n "$p" ] && ! [ -d "$p" ]; do
-      # A path without a slash, which an edited state may contain, also ends the loop.
+      # Move up to the parent directory. Stop if a hand-edited state file supplied a path without a slash.
       case $p in */*) p=${p%/*} ;; *) p= ;; esac
     done
     set -- "$@" "${p:-/}"

@@ -1,4 +1,4 @@
-# Compares the files of a systemd unit with its running state.
+# Detects whether a running systemd unit needs a restart because its unit files have changed.
 
 # c3x_runs_with_old_files UNIT
 # Succeeds if UNIT is active and its unit file or drop-ins changed after it started. Before version 247, systemd

@@ -1,10 +1,11 @@
-# Reads the manifests of unpacked archives. Needs sections.sh and report-location.sh.
+# Reads the manifest files in which Conn3x records each archive that it has extracted. Needs sections.sh and
+# report-location.sh.
 
 if [ -O /var/lib ]; then c3x_manifests=/var/lib/conn3x/archives; else c3x_manifests=$HOME/.local/state/conn3x/archives; fi
 
 # c3x_archive MANIFEST_NAME DIR HOST_SOURCE NAME
-# Writes the sections that manifest.ts parses, and sets $m to the path of the manifest. HOST_SOURCE and NAME may be empty. Fails
-# unless both the manifest and DIR exist.
+# Prints the state of the archive extracted to DIR, for manifest.ts to parse, and sets $m to the path of its manifest
+# file. HOST_SOURCE and NAME may be empty. Fails if the manifest or DIR is missing.
 c3x_archive() {
   m=$c3x_manifests/$1
   c3x_section manifest "$m"
@@ -13,6 +14,6 @@ c3x_archive() {
   [ -f "$m" ] && [ -d "$2" ] || return
   [ -f "$m.done" ] && read -r fingerprint <"$m.done" || fingerprint=incomplete
   c3x_section fingerprint "$fingerprint"
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+  # shellcheck disable=SC3013 # The -nt test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   if [ -n "$3" ] && [ "$3" -nt "$m" ]; then c3x_section newer "$3"; fi
 }

@@ -1,5 +1,6 @@
-# Moves an unpacked tree into place by renames. Needs c3x_rename, c3x_is_squatted, safe-walk.sh and programs.sh. The caller sets $wanted
-# (UID:GID) and the message $c3x_squatted_reason.
+# Moves the extracted files into the destination directory. Needs c3x_rename, c3x_is_squatted, safe-walk.sh and
+# programs.sh. The caller sets $wanted to the desired UID:GID, and $c3x_squatted_reason to the error message for a
+# directory that another user has pre-created.
 
 # c3x_move_here PATH...
 # Moves entries into the working directory. uutils cannot move a dangling link into a directory, so after a failure the remaining

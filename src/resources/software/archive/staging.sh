@@ -3,10 +3,11 @@
 # is also private, and is empty or contains the marker file. Needs safe-walk.sh.
 
 # c3x_enter_private NAME
-# Enters a subdirectory. Fails if it is a link, belongs to another user, or has permissions for its group or others.
+# Changes into the subdirectory NAME. Fails if it is a symlink, belongs to another user, or is accessible to other
+# users.
 c3x_enter_private() {
   set -- "$PWD/$1" "./$1"
-  # shellcheck disable=SC2046 # Each field of the output is an argument.
+  # shellcheck disable=SC2046 # The stat output is deliberately split into arguments.
   cd -P -- "$2" && [ "$PWD" = "$1" ] && set -- $(c3x_stat "$c3x_f_uid_mode" .) && [ "$1" = "$c3x_euid" ] && [ $((0x$2 & 0x3f)) -eq 0 ]
 }
 
@@ -20,7 +21,7 @@ c3x_enter_new_private() {
 }
 
 # c3x_clean
-# Removes the staging directories in the working directory, including those that a killed run has left.
+# Removes the temporary extraction directories from the working directory, including leftovers from interrupted runs.
 c3x_clean() {
   for d in "$prefix"*; do
     [ -d "$d" ] || continue

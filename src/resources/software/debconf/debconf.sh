@@ -5,7 +5,7 @@
 c3x_communicate() { printf '%s\n' "$@" | debconf-communicate "$package"; }
 
 # c3x_debconf COMMAND...
-# Like c3x_communicate, but waits for the lock of the database and stores the replies in $c3x_out.
+# Sends commands to debconf, retrying while its database is locked, and stores the replies in $c3x_out.
 c3x_debconf() { c3x_try c3x_communicate "$@"; }
 
 # c3x_is_installed

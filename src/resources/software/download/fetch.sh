@@ -30,7 +30,7 @@ c3x_wget() {
 }
 
 # c3x_get_once URL HEADERS FILE ORIGIN
-# Makes one attempt with curl, GNU wget or BusyBox wget, in this order of preference.
+# Makes a single download attempt with the first available tool: curl, GNU wget or BusyBox wget.
 c3x_get_once() {
   if c3x_has curl; then c3x_curl "$@"
   elif wget --version >/dev/null 2>&1; then c3x_wget "$1" "$3"

@@ -1,6 +1,6 @@
-# Prints sections with the installed refs, their commits and the remotes. Needs sections.sh and programs.sh. "flatpak list"
-# shortens commits, so they are read from the "active" links. It would also create a missing installation, so it runs only if
-# one exists.
+# Prints the installed Flatpak refs, their commits and the configured remotes. Needs sections.sh and programs.sh.
+# Commits are read from the "active" symlinks, because "flatpak list" truncates them. That command is skipped if the
+# system repository does not exist yet, because it would create the repository.
 
 if c3x_has flatpak; then
   c3x_section flatpak

@@ -7,7 +7,7 @@
 c3x_fetch() { git fetch -q --no-recurse-submodules ${c3x_upload:+"$c3x_upload"} "$@"; }
 
 # c3x_has_commit
-# Succeeds if the repository has $commit.
+# Succeeds if $commit exists in the local repository.
 c3x_has_commit() { git cat-file -e "$commit^{commit}" 2>/dev/null; }
 
 # c3x_unshallow
@@ -23,12 +23,12 @@ if [ -n "$source" ]; then
   if [ -n "$branch" ] && git show-ref -q --verify "refs/heads/$branch" && [ -z "$local_commits" ]; then
     git update-ref refs/conn3x/replaced "refs/heads/$branch" || exit
   fi
-  # shellcheck disable=SC2086 # The variable holds options, or is empty.
+  # shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
   c3x_fetch $history origin "+$source:$fetched" || exit
   if [ "$fetched" = "$source" ]; then git update-ref "refs/conn3x/tags/$(git rev-parse "$fetched")" "$fetched" || exit; fi
   [ -n "$commit" ] || commit=$(git rev-parse --verify "$fetched^{commit}") || exit
 fi
-# shellcheck disable=SC2046 # The function prints an option, or nothing.
+# shellcheck disable=SC2046 # The substitution is unquoted so that empty output does not become an argument.
 c3x_has_commit || c3x_fetch ${depth:+"--depth=$depth"} origin "$commit" 2>/dev/null || c3x_fetch $(c3x_unshallow) --tags origin || exit
 c3x_has_commit || c3x_fail "the repository does not contain commit $commit"
 for one in $local_commits; do

@@ -1,6 +1,5 @@
-# Succeeds if the checkout in the working directory contains no data that is missing from its remotes. It checks every
-# nested repository: submodules at any depth, repositories created in tracked directories, and submodules that only
-# remain in .git/modules. Needs trust.sh.
+# Succeeds if the Git checkout in the working directory can be deleted without losing local work. Nested repositories
+# are checked too, including submodules at any depth and old submodules that remain in .git/modules. Needs trust.sh.
 
 # c3x_has_no_local_history GIT_DIR
 # Succeeds if the repository has no unpushed commits, stashes or linked worktrees. A tag does not prove that a commit

@@ -1,7 +1,7 @@
 # Checks that a working tree can move to another commit without losing untracked files. Needs trust.sh and programs.sh.
 
 # c3x_is_clean
-# Succeeds if no tracked file outside the submodules has been edited.
+# Succeeds if there are no uncommitted changes to tracked files. Submodules are ignored.
 c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
 
 # c3x_require_trusted_replaced COMMIT PATHS
@@ -19,7 +19,7 @@ c3x_require_trusted_replaced() (
 )
 
 # c3x_unused_submodules
-# Prints the submodules that are not checked out but contain files, each followed by NUL.
+# Prints the NUL-terminated path of each uninitialised submodule whose directory is not empty.
 c3x_unused_submodules() {
   git ls-files -z --stage | tr '\n\000' '\001\n' | sed -n 's/^160000 [0-9a-f]* [0-3].//p' | while IFS= read -r path; do
     [ -e "./$path/.git" ] || [ -z "$(ls -A "./$path/" 2>/dev/null)" ] || printf '%s\0' "$path"
@@ -35,15 +35,15 @@ c3x_unused_submodules() {
 c3x_prepare_switch() {
   overwrite=$2
   if [ -n "$2" ] && [ -z "${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
-  # The awk program deduplicates the parent directories. It fails if the final "/end" line is missing, which means that
-  # git failed.
+  # List the directories that the checkout will write to. The final "/end" line lets awk detect a git failure earlier
+  # in the pipeline.
   changed=$({
     if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
     else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
   } | tr '\n\000' '\001\n') && written=$(printf '%s\n' "$changed" | awk '$0 == "/end" { complete = 1; next }
 sub(/\/[^\/]*$/, "") && !seen[$0]++
 END { exit !complete }') || exit
-  # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
+  # shellcheck disable=SC2015 # The error branch is meant to run if either check fails.
   printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
     c3x_fail 'Git must write to that directory to update tracked files or discard edits. If that user needs to keep write access, stop tracking files in the directory, and make the owner of the checkout its owner for one apply.'
   # Find untracked files that the checkout would overwrite. The awk program reads several file lists, each introduced

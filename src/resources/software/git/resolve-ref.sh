@@ -1,5 +1,5 @@
-# Sets $source to the full name of $ref, and $branch if that is a branch. A branch wins over a tag, as in git-clone(1). Needs
-# programs.sh.
+# Resolves $ref to a full ref name, such as refs/heads/main, and stores it in $source. For a branch, it also sets
+# $branch. A branch takes precedence over a tag of the same name, as in git-clone(1). Needs programs.sh.
 
 if [ -n "$branch" ]; then source=refs/heads/$branch
 else

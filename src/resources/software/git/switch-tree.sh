@@ -10,7 +10,7 @@ c3x_prepare_switch "$commit" "$force" "$interrupted"
 created="" old_url="" previous=$(git rev-parse -q --verify HEAD)
 if [ -d .git ] && { [ -n "$overwrite" ] || c3x_is_clean; }; then echo "$commit" >.git/conn3x-switching; fi
 if [ -n "$branch" ]; then set -- -B "$branch"; else set -- --detach; fi
-# shellcheck disable=SC2086 # The variable holds options, or is empty.
+# shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
 git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite "$@" "$commit" -- ||
   { ! c3x_is_clean || rm -f .git/conn3x-switching; exit 1; }
 [ ! -d .git ] || rm -f .git/conn3x-switching

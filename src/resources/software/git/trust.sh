@@ -3,7 +3,8 @@
 # failures in the same way.
 
 # c3x_require_trusted_repository PATH
-# Checks a Git directory, a gitfile or a bundle, and the directories that it refers to. Git follows at most five levels of
+# Fails if another user can modify the repository at PATH, or a repository that it refers to. PATH is a Git directory,
+# a .git file or a bundle. The limit of ten references is enough, because Git follows at most five levels of
 # alternates.
 c3x_require_trusted_repository() (
   c3x_hops=$((${c3x_hops:-0} + 1))
@@ -45,7 +46,7 @@ path ~ /^~\// { print ENVIRON["HOME"] substr(path, 2); next }
 { print (key ~ /^include/ && path !~ /^\// ? origin : "") path }' |
     c3x_require_trusted_list c3x_require_trusted_tree || exit
   top=$(git rev-parse --show-toplevel) || exit
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+  # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   [ "$top" -ef . ] || c3x_fail_unverifiable "$PWD" "git uses $top as its working tree. Unset core.worktree, or repair .git"
   submodules=$(c3x_submodules) || exit
   [ -z "$submodules" ] || printf '%s\n' "$submodules" | while IFS= read -r line; do

@@ -7,7 +7,7 @@
 # c3x_keep_commits GIT_DIR PATH
 # Ends the script if moving the submodule at PATH to $commit would lose a local commit, unless $discard is set.
 c3x_keep_commits() {
-  # shellcheck disable=SC2086 # The variable holds a commit ID, or is empty.
+  # shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
   [ -z "$discard" ] &&
     lost=$(git --git-dir="$1" --work-tree=. log -1 --oneline --ignore-missing HEAD --not --remotes --tags --branches --glob='refs/conn3x/*' "$commit" $recorded --) && [ -n "$lost" ] &&
     c3x_fail "$lost" "This commit was made on the host in the submodule $2 and would be lost. Push it, or set local_changes = \"discard\"."
@@ -26,19 +26,20 @@ c3x_keep_commits_of_unused() {
 }
 
 # c3x_switch_submodule COMMIT
-# Moves the submodule in the working directory from $current to COMMIT, which it fetches if necessary.
+# Checks out COMMIT in the submodule that is the working directory, fetching it first if necessary. $current is the
+# commit that is checked out now.
 c3x_switch_submodule() {
   [ "$current" = "$1" ] || c3x_keep_commits .git "$PWD"
   c3x_has_commit || { c3x_require_trusted_url origin && git fetch -q --no-recurse-submodules ${depth:+"--depth=$depth"} origin; } || exit
   c3x_has_commit || git fetch -q --no-recurse-submodules ${depth:+"--depth=$depth"} origin "$1" || exit
   c3x_prepare_switch "$1" "$discard"
-  # shellcheck disable=SC2086 # The variable holds options, or is empty.
+  # shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
   [ "$current" = "$1" ] && [ -z "$overwrite" ] || git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite --detach "$1" -- || exit
 }
 
 # c3x_update_submodules PREVIOUS
-# Updates the submodules recursively. PREVIOUS is the former commit of their parent, or empty. GIT_PROTOCOL_FROM_USER=0 applies
-# the same protocol.allow rules as "git submodule update" does (git(1)).
+# Updates the submodules recursively. PREVIOUS is the commit that the parent repository was on before, and may be
+# empty. GIT_PROTOCOL_FROM_USER=0 restricts URL protocols in the same way as "git submodule update" (git(1)).
 c3x_update_submodules() (
   [ -f .gitmodules ] || exit 0
   export GIT_PROTOCOL_FROM_USER=0

@@ -1,9 +1,9 @@
-# Checks the side effects of a simulated change, which $c3x_list holds. The caller defines c3x_may_go NAME, which succeeds if
-# the package may be removed.
+# Checks the package manager's dry-run result in $c3x_list for unwanted side effects. The caller must define
+# "c3x_may_go NAME", which succeeds if that package may be removed.
 
 # c3x_list_affected EFFECT all|other
-# Prints ", NAME" for each package to which the dry run applies EFFECT, such as "remove". With "other", packages whose
-# removal is allowed are skipped.
+# Prints ", NAME" for each package that the dry run lists with EFFECT, such as "remove". If the second argument is
+# "other", packages that are allowed to be removed are omitted.
 c3x_list_affected() {
   printf '%s\n' "$c3x_list" | while IFS='	' read -r c3x_does c3x_name c3x_rest; do
     [ "$c3x_does" = "$1" ] || continue
@@ -13,8 +13,8 @@ c3x_list_affected() {
 }
 
 # c3x_check_side_effects
-# Returns 86 with a message if the change would remove a package that must stay, or change a held one. Sets $c3x_removes, which
-# is empty unless the change removes other packages.
+# Prints an error and returns 86 if the dry run would remove a package without permission or change a held package.
+# Also stores the names of the packages that it would remove in $c3x_removes.
 c3x_check_side_effects() {
   c3x_removes=$(c3x_list_affected remove all)
   c3x_more=$(c3x_list_affected remove other)

@@ -1,6 +1,7 @@
-# Empties the virtual environment in the working directory. It deletes only the files of venv and pip, because an application may
-# be kept beside them, also in bin and lib. A project's RECORD lists its files outside site-packages. pyvenv.cfg is deleted last,
-# so that an interrupted run can be repeated.
+# Empties the Python virtual environment in the working directory. Only files that venv and pip created are deleted,
+# because application files may be stored alongside them, even in bin and lib. Files that a package installed outside
+# site-packages are found through its RECORD file. pyvenv.cfg is deleted last, so that an interrupted run can be
+# retried.
 
 sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null |
   while IFS= read -r file; do
@@ -10,7 +11,7 @@ sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/
   done || exit
 set --
 for file in bin/*; do
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+  # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   if [ "$file" != bin/python ] && [ "$file" -ef bin/python ]; then set -- "$@" "$file"; fi
 done
 rm -f "$@" bin/python bin/python3 bin/python3.[0-9]* bin/activate bin/activate.csh bin/activate.fish bin/Activate.ps1 || exit

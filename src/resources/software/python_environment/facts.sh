@@ -2,13 +2,14 @@
 # and newest-requirements.sh.
 
 # c3x_environment DIR PYTHON REQUIREMENTS_FILE OWNER
-# Writes the sections that facts.ts parses. REQUIREMENTS_FILE and OWNER may be empty.
+# Prints the state of the Python virtual environment in DIR, including its installed packages, for facts.ts to parse.
+# REQUIREMENTS_FILE and OWNER may be empty.
 c3x_environment() {
   c3x_has "$2" || c3x_section no_python
   for f in /usr/bin/python3.[0-9] /usr/bin/python3.[0-9][0-9] /usr/local/bin/python3.[0-9][0-9]; do
     [ -x "$f" ] || continue
     c3x_section interpreter "${f##*/}"
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+    # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
     if [ "$1/bin/python" -ef "$f" ] && ! [ -d "$1/lib/${f##*/}" ]; then c3x_section broken; fi
   done
   if ! [ -f "$1/pyvenv.cfg" ]; then
@@ -26,7 +27,7 @@ c3x_environment() {
   c3x_report_owner "$1" "$4"
   # shellcheck disable=SC2015 # The environment is broken if either file is missing.
   [ -x "$1/bin/python" ] && [ -f "$1/bin/activate" ] || c3x_section broken
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+  # shellcheck disable=SC3013 # The -nt test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   if [ -n "$3" ] && [ "$(c3x_newest_requirements "$3")" -nt "$1/pyvenv.cfg" ]; then c3x_section newer; fi
   for f in "$1"/lib/*/site-packages/*.dist-info "$1"/lib/*/site-packages/*.egg-info; do c3x_section project "${f##*/}"; done
 }

@@ -8,7 +8,7 @@ c3x_newest_requirements() (
   set -f
   newest=$1 count=0
   while [ $# -gt 0 ] && [ $((count += 1)) -le 100 ]; do
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+    # shellcheck disable=SC3013 # The -nt test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
     if [ "$1" -nt "$newest" ]; then newest=$1; fi
     if [ -f "$1" ] && [ -s "$1" ]; then
       for name in $(head -c 4194304 "$1" 2>/dev/null | sed -nE 's/^[[:space:]]*(-[rc]|--requirement[= ]|--constraint[= ])[[:space:]]*([^[:space:]]+).*/\2/p'); do

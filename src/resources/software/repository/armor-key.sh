@@ -1,9 +1,9 @@
-# Writes the public key in the file $key to the file $held in ASCII armor. Needs programs.sh. apt infers the form of a key from
-# its file name, and rpm requires armor. A binary key starts with a public-key packet (RFC 9580, sections 4.2 and 6.1). Older
-# versions of rpm require the CRC-24.
+# Converts the OpenPGP public key in the file $key to ASCII armor, and writes it to the file $held. Needs programs.sh.
+# rpm requires this format, and apt expects the format to match the file extension. A binary key is recognised by its
+# first byte (RFC 9580, sections 4.2 and 6.1). The CRC-24 checksum is included for older versions of rpm.
 
 if grep -Eq '^-----BEGIN (PGP )?PUBLIC KEY' "$key"; then cat "$key" >"$held"; exit; fi
-# shellcheck disable=SC2046 # Each byte is an argument.
+# shellcheck disable=SC2046 # The od output is deliberately split into one argument per byte.
 set -- $(od -An -v -tu1 "$key")
 case $1 in 152 | 153 | 154 | 198) ;; *) c3x_fail 'the file at key_url is not a public key' ;; esac
 crc=$((0xb704ce))

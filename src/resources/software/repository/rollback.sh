@@ -8,15 +8,16 @@ c3x_scratch=$(mktemp -d) || exit
 c3x_save() { [ ! -e "$1" ] || cp -p -- "$1" "$c3x_scratch/$2" || exit; }
 
 # c3x_restore FILE NAME
-# Restores FILE from the copy NAME, or deletes it if there is no copy.
+# Restores FILE from the backup called NAME. If there is no backup, FILE did not exist before and is deleted.
 c3x_restore() { if [ -e "$c3x_scratch/$2" ]; then cp -p -- "$c3x_scratch/$2" "$1"; else rm -f -- "$1"; fi; }
 
 # c3x_finish
-# Deletes the temporary directory, and the file $c3x_stamp so that the next package step updates the lists.
+# Deletes the temporary directory. Also deletes the timestamp file $c3x_stamp, which forces the next package step to
+# refresh the package lists.
 c3x_finish() { rm -rf -- "$c3x_scratch" "$c3x_stamp"; }
 
 # c3x_undo
-# Restores both files and cleans up.
+# Rolls back the repository definition and its signing key, and then deletes the backups.
 c3x_undo() { c3x_restore "$c3x_repository_file" definition; c3x_restore "$c3x_repository_key" key; c3x_finish; }
 
 trap c3x_finish EXIT

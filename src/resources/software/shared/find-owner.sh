@@ -1,8 +1,9 @@
 # Determines which user should run a tool in a directory. Needs safe-walk.sh and a function c3x_refuse.
 
 # c3x_find_owner
-# Sets $c3x_user to the name of the working directory's owner, or to an empty string for the effective user. Calls c3x_refuse if
-# root owns the directory but other users can change it, or if the effective user cannot become the owner.
+# Sets $c3x_user to the name of the working directory's owner, or to an empty string if the script already runs as that
+# user. Fails through c3x_refuse if the directory is root-owned but other users can modify it, or if the script cannot
+# switch to the owner.
 c3x_find_owner() {
   c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
   c3x_user=

@@ -1,4 +1,5 @@
-# Prints the section "mountinfo", and defines the functions that read mount points and sources. Needs c3x_section.
+# Prints the kernel's mount table, and defines functions that inspect mount points and source devices. Needs
+# c3x_section.
 
 # Collect the mount points and the mounted devices in space-separated lists.
 points=' ' devices=' '
@@ -19,8 +20,8 @@ listed=' ' resolved=
 done </etc/fstab
 
 # c3x_resolve_listed
-# Prints a section "real PATH" with the physical path of each unused mount point in fstab. Sets the variable
-# "resolved".
+# Resolves symlinks in each fstab mount point that is not currently mounted, and prints the real path. Sets $resolved
+# so that this is done only once.
 c3x_resolve_listed() {
   resolved=yes rest=${listed# }
   while [ -n "$rest" ]; do
@@ -31,9 +32,9 @@ c3x_resolve_listed() {
 }
 
 # c3x_read_mount_point PATH ESCAPED_PATH
-# Prints the sections "absent PATH", "real PATH" and "content PATH" if they apply. An active mount point is not
-# accessed, because an unreachable network share would block the read. The mount points in fstab are resolved only if
-# no entry matches the path literally.
+# Reports whether the mount point PATH exists, its real path, and whether it contains files. These checks are skipped
+# if it is already mounted, because an unreachable network share would hang them. If PATH is not listed in fstab, the
+# fstab mount points are resolved too, in case one of them is a symlink to PATH.
 c3x_read_mount_point() {
   case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
   case $points in *" $2 "*) return ;; esac
@@ -61,7 +62,7 @@ c3x_resolve_source() {
   for device in $devices; do
     image=/sys/block/${device#/dev/}/loop/backing_file
     if [ -f "$image" ]; then IFS= read -r image <"$image"; fi
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+    # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
     if [ "$device" -ef "$node" ] || [ "$image" -ef "$node" ]; then printf '%s\n' "$device"; fi
   done
 }

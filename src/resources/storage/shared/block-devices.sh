@@ -1,4 +1,4 @@
-# Reads the signatures on block devices and image files. Needs c3x_section.
+# Detects existing file systems and other on-disk signatures on block devices and image files. Needs c3x_section.
 
 # c3x_probe_devices PATH...
 # Prints a section "node PATH" with the type of each path, and a section "probed" with the tags that blkid finds. One

@@ -1,4 +1,4 @@
-# Edits the account files of a host without shadow-utils. Needs c3x_clone_file of clone-file.sh.
+# Edits files such as /etc/passwd and /etc/group directly, for hosts that lack shadow-utils. Needs clone-file.sh.
 
 # c3x_edit FILE NAME VALUE PROGRAM
 # Filters /etc/FILE, if it exists, through the awk PROGRAM, which can use the variables "name" and "value". The value is passed

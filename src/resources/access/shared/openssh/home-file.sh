@@ -1,4 +1,4 @@
-# Reads a file in the home directory of a user. Needs the section functions and print-text-file.sh.
+# Reads a file in a user's home directory. Needs c3x_section and print-text-file.sh.
 
 # c3x_print_home_file USER PATH
 # Prints a file from USER's home directory. PATH is relative to the home, with a leading slash. The output has one of

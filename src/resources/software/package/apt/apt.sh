@@ -4,14 +4,14 @@ export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 unset LANGUAGE
 
 # c3x_apt ARGUMENT...
-# Runs apt-get without prompts, and keeps edited configuration files. Sets $c3x_out.
+# Runs apt-get non-interactively, keeping locally modified configuration files, and stores the output in $c3x_out.
 c3x_apt() {
   c3x_try apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
 }
 
 # c3x_parse_simulation
-# Converts the output of apt-get -s on standard input to the common format of Transaction.simulate in package-manager.ts.
-# $c3x_holds is a newline-delimited list of the held packages.
+# Converts the output of "apt-get -s" on standard input to tab-separated lines such as "install NAME VERSION" (see
+# Transaction.simulate in package-manager.ts). $c3x_holds lists the held packages, one per line.
 c3x_parse_simulation() {
   while read -r c3x_verb c3x_name c3x_a c3x_b c3x_rest; do
     case "$c3x_verb $c3x_a" in

@@ -20,7 +20,7 @@ c3x_is_current() {
   c3x_kept=/var/cache/apt/$1.bin
   shift
   for f in "$@" /var/lib/apt/lists /var/lib/dpkg/arch /etc/apt/*.conf /etc/apt/*.list /etc/apt/*.d /etc/apt/*.d/*; do
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.
+    # shellcheck disable=SC3013 # The -nt test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
     [ -e "$c3x_kept" ] && ! [ "$f" -nt "$c3x_kept" ] || return 1
   done
 }

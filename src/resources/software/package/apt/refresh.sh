@@ -1,5 +1,5 @@
-# The body of a function that updates the package lists. It prints warnings, and returns 0 only if every list was fetched.
-# Needs apt.sh.
+# Runs "apt-get update", prints any warnings, and returns 0 only if every package list was fetched. This file is
+# included as the body of a shell function. Needs apt.sh.
 
 c3x_apt -o APT::Update::Error-Mode=any update || return
 case "

@@ -1,9 +1,9 @@
 # Parses the transaction table of dnf and yum.
 
 # c3x_parse_simulation
-# Converts dnf's transaction table on standard input to the common format of Transaction.simulate in package-manager.ts. The
-# table has headings such as "Installing dependencies:", and rows of name, architecture and version. A row wraps after
-# a long name. Replaced packages are listed below their replacement.
+# Converts dnf's transaction table on standard input to one tab-separated line per package (see Transaction.simulate in
+# package-manager.ts). The table has headings such as "Installing dependencies:", followed by rows of name,
+# architecture and version. dnf wraps a row after a long name, and lists replaced packages below their replacement.
 c3x_parse_simulation() {
   awk -v m="$(uname -m)" '
 function named(n, a) { return a == "noarch" || a == m ? n : n ":" a }

@@ -1,6 +1,6 @@
-# Prints the effects of an installation in the format of Transaction.simulate in package-manager.ts. $c3x_out holds the output
-# of c3x_dry_run. pacman's dry run does not report conflicts, so they are derived from the metadata of the new and
-# installed packages.
+# Prints the packages that an installation would add, change or remove (see Transaction.simulate in
+# package-manager.ts). $c3x_out must hold the output of pacman's dry run. That output omits conflicts, so they are
+# derived from the package metadata.
 
 c3x_new=$c3x_out
 c3x_old=$(pacman -Q)

@@ -4,7 +4,7 @@ export LC_ALL=C
 unset LANGUAGE
 
 # c3x_zypper ARGUMENT...
-# Runs zypper without prompts. Sets $c3x_out.
+# Runs zypper non-interactively and stores the output in $c3x_out.
 c3x_zypper() { c3x_try zypper --non-interactive --quiet "$@"; }
 
 # c3x_dry_run ARGUMENT...
