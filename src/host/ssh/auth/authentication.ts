@@ -163,7 +163,7 @@ async function createOfferStages(
       ? []
       : [keyStage(`key ${named.label}`, async () => createOffers(named.key, `key ${named.label}`))]),
     ...(login.identitiesNamed ? fileStages : []),
-    ...(agent === undefined ? [] : [{ ...agentStage, isReportedAsGroup: true }]),
+    ...(agent === undefined ? [] : [{ ...agentStage, isReportedAsGroup: true as const }]),
     ...(login.identitiesNamed ? [] : fileStages),
     keyStage("other signatures", async () => fallbackOffers),
     ...passwords.map(
