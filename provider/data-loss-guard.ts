@@ -134,7 +134,7 @@ const diagnoseRemovalConflicts = (removals: readonly ManagedObject[], declared: 
     if (holder === undefined) return [];
     const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
     const owner = holder.address === removed.address ? "its replacement" : "another instance";
-    const problem = `This plan removes ${old}, which deletes the object that ${owner} declares as ${kept}.`;
+    const problem = `This plan removes ${old} and deletes it from the host, but ${owner} still declares the same object as ${kept}.`;
     const advice = `To keep the object, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again. If the instance was only renamed, add a moved block.`;
     return removalDeletesData(removed.type.name, removed.planned)
       ? [

@@ -45,7 +45,7 @@ export async function openAnalyzers(
         if (choices.findIndex(({ name }) => name === choice.name) < index)
           throw new AnalyzerError(
             choice.source === undefined
-              ? "An analyzer block with a source already uses this name. Rename the block, or pass the path of its source to -analyzer."
+              ? "This name is already used by an analyzer block that sets source. Rename the block, or pass its source path to -analyzer."
               : `Another analyzer already uses this name. Declare ${choice.source} in an analyzer block with a different name.`,
           );
         return {

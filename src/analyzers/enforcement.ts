@@ -64,7 +64,7 @@ export function warnAboutIgnoredOverrides(
     warningDiagnostic(
       "analyzer-override-not-allowed",
       `Configuration cannot override analyzer "${name}"`,
-      "The analyzer was selected with -analyzer, so allow_findings, exceptions and lowered severities are ignored. The rules are checked both with and without the settings in the analyzer block, and must pass both times. If you trust this configuration, add -allow-analyzer-overrides.",
+      "The analyzer was selected with -analyzer, so allow_findings, exceptions and lowered severities are ignored. The analyzer runs once with the settings in its analyzer block and once without them, and both runs must pass. If you trust this configuration, add -allow-analyzer-overrides.",
       { range },
     ),
   ];

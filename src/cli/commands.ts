@@ -43,7 +43,7 @@ const configurationCommands: readonly CommandDefinition[] = [
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
       flag("upgrade", "Update conn3x.lock.json to match the installed plug-ins"),
       ...lockOptions,
-      engine("Engine to initialise. Conn3x runs the init command of OpenTofu or Terraform"),
+      engine("Engine to initialise. If you select OpenTofu or Terraform, Conn3x runs its init command"),
       input,
     ],
     load: async () => (await import("./commands/init.ts")).runInit,
@@ -194,7 +194,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
     name: "force-unlock",
     summary: "Release a stale lock on the state",
     description:
-      "Use this command to release a stale lock that was acquired on another machine or in an HTTP backend. Other stale locks are released automatically. This includes PostgreSQL locks, and state file locks from killed runs on the same machine. Never release the lock of a run that is still in progress.",
+      "Use this command to release a stale lock that was acquired on another machine or in an HTTP backend. Other stale locks, such as PostgreSQL locks and locks left by a killed process on this machine, are released automatically. Never release the lock of a run that is still in progress.",
     args: [
       {
         name: "LOCK_ID",
@@ -241,7 +241,7 @@ const otherCommands: readonly CommandDefinition[] = [
     name: "explain",
     summary: "Explain an error or warning and how to fix it",
     description:
-      "If an explanation is available for an error, the last line of the error message shows the explain command with the error's code. You can also find the code of every error and warning in the JSON output of a command. This command does not need a configuration.",
+      "If an explanation is available for an error, the error message ends with the explain command to run. You can also find the code of every error and warning in the JSON output of a command. This command does not need a configuration.",
     args: [
       {
         name: "CODE",

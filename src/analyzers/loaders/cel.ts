@@ -98,7 +98,7 @@ function checkPresenceTests({ id, types, match = "", expression }: CelPolicyDefi
   for (const [, name = ""] of `${match}\n${expression}`.matchAll(/\bhas\(\s*(?:after|before)\.(\w+)/g))
     if (!known.includes(name))
       throw new AnalyzerError(
-        `Rule "${id}" tests for the attribute "${name}", which does not exist in any of its resource types. ${suggestOrListChoices(name, known)}`,
+        `Rule "${id}" tests for the attribute "${name}", but none of the resource types that the rule applies to has this attribute. ${suggestOrListChoices(name, known)}`,
       );
 }
 

@@ -13,8 +13,8 @@ export const firewallShutsSsh: BuiltInRule = {
   description: "Firewall rules would block SSH",
   severity: "error",
   help:
-    "This check reports a host whose `firewall_rule` steps together block the SSH port for every network. The port is taken from the host's `sshd` step, or from the login settings if the host has no such step. " +
-    "An apply would roll back such a change and fail, so the check reports the problem in advance. Suppress the finding with `allow_findings` if an unmanaged firewall rule keeps the port open, " +
+    "This check reports a host whose `firewall_rule` steps would block SSH connections from all source addresses. The port is taken from the host's `sshd` step, or from the login settings if the host has no such step. " +
+    "Applying these steps would fail and trigger a rollback. Suppress the finding with `allow_findings` if an unmanaged firewall rule keeps the port open, " +
     "or if the login port is forwarded to a different port.",
   example: {
     wrong: denyRest,

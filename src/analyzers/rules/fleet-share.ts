@@ -15,7 +15,7 @@ export const fleetShare: BuiltInRule = {
   help:
     `This rule reports a plan that changes too large a percentage of the configured hosts. Set the limit with \`max_changed_percent\` in the \`analyzer\` block (default ${defaultPercent}). ` +
     "A change to a single host is always accepted. Use `-limit` to apply the change in stages, or add `allow_findings` to a step that is safe to change everywhere. " +
-    "You can also set the limit from a variable and raise it for the first apply or for a destroy.",
+    "If you set the limit from a variable, you can raise it temporarily for the initial apply or a destroy run.",
   settings: {
     max_changed_percent: optional([
       (value) => typeof value === "number" && value >= 0 && value <= 100,

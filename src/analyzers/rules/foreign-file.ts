@@ -15,7 +15,11 @@ const generatedFiles: readonly (readonly [path: RegExp, tool: string, instead: s
     "the resolver or the DHCP client on most hosts",
     "Configure that service instead.",
   ],
-  [/^\/etc\/(?:passwd|group|g?shadow)$/, "useradd and passwd", "Use user and group steps."],
+  [
+    /^\/etc\/(?:passwd|group|g?shadow)$/,
+    "useradd and passwd",
+    'Manage accounts with "user" and "group" steps instead.',
+  ],
   [/^\/boot\/grub2?\/grub\.cfg$/, "grub-mkconfig", "Change /etc/default/grub instead."],
   [/^\/etc\/.*\/50-cloud-init(?:\.\w+)?$/, "cloud-init", "Create a separate file in the same directory."],
   [/\/postgresql\.auto\.conf$/, "ALTER SYSTEM", "Create a file in conf.d instead."],

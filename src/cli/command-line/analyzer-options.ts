@@ -21,7 +21,7 @@ export const analyzerOptions = [
     name: "allow-analyzer-overrides",
     initial: false,
     description:
-      "Allow analyzer blocks and allow_findings in the configuration to relax the analyzers selected with -analyzer",
+      "Allow analyzer blocks and allow_findings in the configuration to suppress or downgrade the findings of analyzers selected with -analyzer",
   },
   {
     kind: "value",

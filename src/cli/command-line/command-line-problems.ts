@@ -75,7 +75,7 @@ export function checkConsumedCommand(argv: readonly string[], set: CommandRegist
   return errorDiagnostic(
     "missing-subcommand",
     "Missing command",
-    `The ${option} option requires a value, so "${value}" was parsed as that value. Use ${option}=VALUE, followed by the command.`,
+    `The ${option} option requires a value, so "${value}" was treated as its value instead of as the command. Use ${option}=VALUE, followed by the command.`,
   );
 }
 
@@ -159,8 +159,7 @@ function suggestClosest(name: string, known: readonly { readonly name: string }[
  * `tofu show -help` in OpenTofu 1.12.
  */
 const unsupportedOptionAdvice: Readonly<Record<string, string>> = {
-  "state-out":
-    "The state is always written to the file that it was read from, which you can set with -state=PATH.",
+  "state-out": "Conn3x always reads and writes the same state file. Use -state=PATH to choose the file.",
   backup: "The previous state is always kept next to the state file, with the extension .backup.",
   "generate-config-out": "Write the configuration of the imported resource manually.",
   concise: "The output is concise by default. Use -expand for more detail.",

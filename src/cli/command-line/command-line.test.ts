@@ -193,7 +193,7 @@ describe("parseCommandLine", () => {
 
   it("explains an unsupported OpenTofu option", () => {
     expect(parseError("plan", "-state-out=x")).toBe(
-      "Unsupported option -state-out. Conn3x does not support this OpenTofu option. The state is always written to the file that it was read from, which you can set with -state=PATH. " +
+      "Unsupported option -state-out. Conn3x does not support this OpenTofu option. Conn3x always reads and writes the same state file. Use -state=PATH to choose the file. " +
         'Run "conn3x help plan" for usage.',
     );
   });
@@ -205,7 +205,7 @@ describe("parseCommandLine", () => {
 
   it("reports a command name that was consumed as an option value", () => {
     expect(parseError("-chdir", "plan")).toBe(
-      'Missing command. The -chdir option requires a value, so "plan" was parsed as that value. Use -chdir=VALUE, followed by the command.',
+      'Missing command. The -chdir option requires a value, so "plan" was treated as its value instead of as the command. Use -chdir=VALUE, followed by the command.',
     );
     expect(parseError("help", "nope")).toContain('Unknown command "nope"');
     expect(parseError("help", "paln")).toContain('Did you mean "plan"?');

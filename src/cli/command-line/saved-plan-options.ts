@@ -64,6 +64,6 @@ function createConflictError(names: readonly string[], path: string): Diagnostic
   return errorDiagnostic(
     "option-conflicts-with-saved-plan",
     `Cannot use ${given} with a saved plan`,
-    `The saved plan ${path} is applied exactly as it was created, so ${given} would have no effect. Remove ${options}, or create a new plan with ${options} and conn3x plan -out. No changes were made.`,
+    `The saved plan ${path} is applied exactly as it was created, so ${given} would have no effect. Remove ${options}, or pass ${options} to "conn3x plan -out" to create a new plan. No changes were made.`,
   );
 }

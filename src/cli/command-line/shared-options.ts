@@ -37,7 +37,7 @@ export const globalOptions = [
   flag("no-color", "Disable coloured output"),
   flag(
     "untrusted",
-    "Treat the checkout as untrusted, such as code from a pull request. Conn3x reads only files in the checkout and runs no scripts on hosts. Implies -no-exec",
+    "Treat the checked-out code as untrusted, for example in a pull request. Conn3x reads only files in the checkout and runs no scripts on hosts. Implies -no-exec",
   ),
 ] as const satisfies readonly OptionSpec[];
 
@@ -200,7 +200,7 @@ export const limit: RepeatableOptionSpec<"limit"> = {
   value: "PATTERN",
   check: validateLimit,
   description:
-    "Select hosts by name or group (web*, db?, web[1-3]). !PATTERN excludes hosts, and &PATTERN intersects the selection. Repeat the option or use commas for several patterns",
+    "Select hosts by name or group (web*, db?, web[1-3]). !PATTERN excludes hosts, and &PATTERN keeps only the hosts that also match PATTERN. Repeat the option or use commas for several patterns",
 };
 
 /**
@@ -234,7 +234,7 @@ export const selectionOptions = [
     value: "PATTERN",
     check: rejectEmptyNames("step name"),
     description:
-      "Select only the matching steps (config, conf*, web/nginx/site), the steps and resources that they reference, and the handlers that they notify. Can be repeated",
+      "Select steps by name or pattern, such as config, conf* or web/nginx/site. Also selects the steps and resources they reference and the handlers they notify. Can be repeated",
   },
   {
     kind: "list",
@@ -242,7 +242,7 @@ export const selectionOptions = [
     value: "TAG,TAG",
     check: rejectEmptyNames("tag"),
     description:
-      "Select only the steps that have one of these tags, plus the steps and resources that they reference and the handlers that they notify",
+      "Select the steps that have any of these tags. Also selects the steps and resources they reference and the handlers they notify",
   },
   {
     kind: "list",

@@ -75,7 +75,7 @@ const paddedNameError = (name: string): Diagnostic =>
   errorDiagnostic(
     "invalid-var-option-name",
     "Invalid variable name in -var option",
-    `The variable name has leading or trailing spaces. Spaces after the equals sign would become part of the value. Use -var '${name}=…'.`,
+    `The variable name has leading or trailing spaces. Do not put spaces around the equals sign. Use -var '${name}=…'.`,
   );
 
 /**

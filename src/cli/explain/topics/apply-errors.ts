@@ -22,12 +22,12 @@ export const applying: ExplanationTopic = {
       example: shell("conn3x plan -limit=web1"),
       notes: [
         "Changes that are made by earlier steps of the same run do not cause this error. After the first change to a host, each step works from the host's current state rather than its state at plan time.",
-        "When you run OpenTofu or Terraform directly, the provider receives each resource instance separately. On each host, it therefore checks only the instances that start before the first change is made. The provider also does not detect objects that were created on the host after the plan.",
+        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time and cannot check the whole host in advance. It stops comparing instances with the plan once it has made its first change to the host. The provider also does not detect objects that were created on the host after the plan.",
       ],
     },
     {
       codes: ["inconsistent-final-plan"],
-      title: "A value that became known during the apply changed the plan",
+      title: "The planned change is different now that all values are known",
       cause: [
         "The plan contained values that were unknown until the apply. Now that those values are known, the required change differs from the change that you approved. For example, an update may have become a replacement. Conn3x did not apply the change.",
       ],
@@ -67,7 +67,7 @@ export const applying: ExplanationTopic = {
       ],
       example: shell("conn3x apply"),
       notes: [
-        "For some kinds of object, Conn3x recreates the object instead of failing, because an earlier step of the same run may have removed it:",
+        "In the following cases, an earlier step of the same run may have removed the object, so Conn3x recreates it instead of failing:",
         "- An entry in a file, such as a line or an authorized key, is recreated if the run changed or removed the file or another entry in that file. This also applies to `mount`, `swap`, `locale` and `acl` steps.",
         "- A `tree` or `certificate` is recreated if the run changed its directory or key file.",
         "- A `repository` or `alternatives` entry is recreated if the run changed a package.",
@@ -90,7 +90,7 @@ export const applying: ExplanationTopic = {
         "A step or handler refers to a service that the host does not have. Either its package is not installed, or the service has another name on this distribution, such as `ssh` instead of `sshd`.",
       ],
       fix: [
-        "Correct the name, or install the package in an earlier step. A plan accepts a missing service if an earlier step may provide it. To list the services of a systemd host, run:",
+        "Correct the name, or install the package in an earlier step. A missing service is not an error during planning if an earlier step might install it. To list the services of a systemd host, run:",
       ],
       example: shell("conn3x run -limit=web1 -- systemctl list-unit-files --type=service"),
     },
@@ -117,7 +117,7 @@ export const applying: ExplanationTopic = {
       codes: ["package-held", "held-package-change"],
       title: "A package is held",
       cause: [
-        "The step would change or remove a package that is held on the host, for example with `apt-mark hold`. Conn3x does not override a hold unless the package's step sets `hold`.",
+        "The step would change or remove a package that is held on the host, for example with `apt-mark hold`. Conn3x overrides a hold only if you set `hold` in the step that manages the package.",
       ],
       fix: [
         "Set `hold = true` to change the package and then hold it again, or set `hold = false` to release the hold. If the held package is a dependency, release its hold in a separate, earlier step:",

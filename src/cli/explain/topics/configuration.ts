@@ -47,7 +47,7 @@ export const configuration: ExplanationTopic = {
       codes: ["purge-removes-managed-path", "directory-files-purged"],
       title: "Purging a directory would delete files",
       cause: [
-        "A step with `purge = true` deletes all unmanaged entries in its directory. Files that other steps manage are kept automatically. Files that are managed by modules, `resource` blocks or other configurations are not.",
+        "A step with `purge = true` deletes all unmanaged entries in its directory. Files that other steps manage are kept automatically. However, the purge does delete files that are managed by modules, `resource` blocks or other configurations.",
         "The plan shows a warning that lists the files to be deleted. With the embedded engine, the plan fails if a module or `resource` block manages one of those files, because every run would delete and recreate that file.",
       ],
       fix: ["To protect files from the purge, add them to the `keep` setting:"],
@@ -80,10 +80,10 @@ export const configuration: ExplanationTopic = {
       codes: ["host-dependency-cycle", "cross-host-reference"],
       title: "A dependency conflicts with the order of hosts",
       cause: [
-        'With a rollout or `order = "host"`, one host can start a later step before the other hosts have finished an earlier step. The configuration therefore cannot require a step to finish on all hosts before a later step starts. For example, a reference to all instances of a step creates such a requirement.',
+        'With a rollout or `order = "host"`, one host can start a later step before the other hosts have finished an earlier step. The configuration therefore cannot require a step to finish on all hosts before a later step starts. This error occurs, for example, if a step refers to another step's instances on all hosts.',
       ],
       fix: [
-        "Remove the `rollout` block or the `order` setting, or move the steps that must finish on all hosts into a separate circuit. If you only need a value from the same host, refer to the step by its name. Such a reference selects the step's instance on the current host:",
+        "Remove the `rollout` block or the `order` setting, or move the steps that must finish on all hosts into a separate circuit. If you only need a value from the same host, use `step.NAME`, which refers to the step's instance on the current host:",
       ],
       example: hcl("content = step.version.stdout"),
       guide: "reference/language.md",
@@ -126,7 +126,7 @@ step "ready" {
     },
     {
       codes: ["for-each-not-yet-known", "count-not-yet-known"],
-      title: "The instances depend on a value that is not known yet",
+      title: "The count or for_each value is not known until apply",
       cause: [
         "A plan lists every resource instance, so `count` and the keys of `for_each` must be known during planning. In this configuration, they depend on a value that is only known after apply, such as the output of a command that has not run yet.",
       ],

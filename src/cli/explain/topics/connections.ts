@@ -146,7 +146,7 @@ export const connections: ExplanationTopic = {
       codes: ["host-output-too-large"],
       title: "The host sent too much output",
       cause: [
-        "Conn3x accepts at most 16 MiB in a single response from a host, unless it has requested content that is known to be larger. A command fails if its output exceeds this limit. The same limit applies to unsolicited data from the host.",
+        "Conn3x accepts at most 16 MiB in a single response from a host, except when it reads content that is expected to be larger. A command fails if its output exceeds this limit. The same limit applies to unsolicited data from the host.",
         "If the error is reported for the whole host rather than for one command, the server may not be sshd, or the host may be compromised. Conn3x sends no further requests to that host during the run.",
       ],
       fix: ["Redirect the output of a verbose command to a file on the host:"],
@@ -188,7 +188,7 @@ export const connections: ExplanationTopic = {
       fix: ["List the machine only once in `hosts`. To find hosts that share a machine ID, run:"],
       example: shell("conn3x run -- cat /etc/machine-id"),
       notes: [
-        "Conn3x does not compare the machine IDs of two hosts that both use a loopback address such as `127.0.0.1`, because their ports are assumed to be forwarded deliberately.",
+        "Conn3x skips this check if both hosts use a loopback address such as `127.0.0.1`, because it assumes that you set up port forwarding on purpose.",
       ],
     },
     {
@@ -199,7 +199,7 @@ export const connections: ExplanationTopic = {
       ],
       fix: [
         "If the outage is temporary, apply when the host is reachable again. If the host no longer exists, remove each of its resource instances from the state with `conn3x state rm ADDRESS`.",
-        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. This has no effect when you run OpenTofu or Terraform directly. To enable it, add this argument to the circuit:",
+        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. This feature is not available when you run OpenTofu or Terraform directly. To enable the feature, add this argument to the circuit:",
       ],
       example: hcl('on_host_gone = "forget"'),
     },

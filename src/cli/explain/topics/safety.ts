@@ -17,12 +17,12 @@ export const safety: ExplanationTopic = {
     },
     {
       codes: ["login-access-removed"],
-      title: "A change removes access for the current login",
+      title: "A change may lock Conn3x out of the host",
       cause: [
         "The plan changes an object that Conn3x needs in order to log in, such as the user account, its authorized key, its sudo rule, the SSH service or a firewall rule. Later runs may be unable to log in or to escalate privileges. This warning does not stop the apply, and the change may not be rolled back automatically.",
       ],
       fix: [
-        "Change the login in two separate applies. In the first apply, create the new user or key. Then update the `ssh` block to use the new login, and test it. Remove the old user or key in the second apply. To test the login, run:",
+        "Switch to the new credentials in two stages. In the first apply, create the new user or key. Then update the `ssh` block to use the new login, and test it. Remove the old user or key in the second apply. To test the login, run:",
       ],
       example: shell("conn3x run -- id"),
       guide: "security.md",
@@ -31,20 +31,20 @@ export const safety: ExplanationTopic = {
       codes: ["unsafe-path", "unsafe-file-overwrite"],
       title: "Another user can modify the path",
       cause: [
-        "A directory in the path is writable or owned by a user other than root and the user that Conn3x runs as. That other user could replace a file at any time, for example with a link to `/etc/shadow`, and so redirect a privileged read or write.",
+        "A directory in the path can be modified by a user who is neither root nor the user that Conn3x runs as. That user could trick Conn3x into reading or writing the wrong file, for example by replacing a file with a link to `/etc/shadow`.",
         "To prevent this attack, Conn3x accesses files through open file descriptors instead of paths. It refuses the operations that cannot be protected in this way:",
         "- Conn3x does not follow a symbolic link that another user owns or can replace. Use the link's target as the path, or make root the owner of the link and its directory. If the link is the last component of the path, you must also set `follow = true`.",
         "- Conn3x does not read or write a file that has multiple hard links if another user can modify its directory. Remove the file.",
         "- Conn3x refuses `unsafe_write` on a path that another user can modify. Remove that setting, so that the file is replaced atomically.",
-        "- Conn3x does not read the content of a private file if a user other than its owner can modify its directory. Steps that edit part of the file, such as `line`, fail. Change the owner or move the file. A `file` step compares such a file by its hash and does not show its content.",
-        "- Conn3x does not follow a path that passes through the directories of two different unprivileged users.",
+        "- Conn3x does not read a file with restricted read permissions if anyone other than the file's owner can modify the parent directory. Steps that edit part of the file, such as `line`, fail. Change the owner or move the file. A `file` step compares such a file by its hash and does not show its content.",
+        "- Conn3x does not follow a path that passes through directories controlled by two different non-root users.",
         "Steps that run or install files, such as `git` and `python_environment`, are stricter. They refuse any path that an unprivileged user can modify, unless the step runs as that user.",
       ],
       fix: [
         "- If a Git checkout or Python environment is in an application user's home directory, set `owner` to that user. If the checkout or environment already exists, run `chown -R` on it first.",
         "- If a root-owned Python environment installs requirements from another user's Git checkout, set the same `owner` on both steps, or make root the owner of the checkout. Installing from a root-owned checkout is always allowed.",
         "- If the `url` of a `git` step is a repository in a user's home directory, set `owner` to that user, or access the repository over SSH.",
-        "- If a commit changes files in a subdirectory that belongs to another user, such as `storage`, remove those files from Git and create the subdirectory with a `directory` step. To deploy the commit that removes the files, temporarily give the subdirectory the same owner as the checkout.",
+        "- If a Git commit changes files in a subdirectory (such as `storage`) that is owned by another user, remove those files from Git and create the subdirectory with a `directory` step. To deploy the commit that removes the files, temporarily give the subdirectory the same owner as the checkout.",
         '- If a checkout contains another user\'s subdirectory, `local_changes = "discard"` cannot revert local edits. Revert them manually with `git checkout -- FILE`.',
         "- If the other user does not need write access, check that the files have not been tampered with. Then revoke the access with `chown`, `chmod go-w` or `setfacl -b`.",
         "To see who can write to each part of a path, run these commands on the host:",
@@ -103,13 +103,13 @@ export const safety: ExplanationTopic = {
     },
     {
       codes: ["device-identity-mismatch"],
-      title: "A device is not the one recorded in the state",
+      title: "A device does not match the UUID recorded in the state",
       cause: [
         "The `filesystem`, `swap`, `lvm` and `mount` steps record the UUIDs of their devices and volumes, because a name such as `/dev/sdb` can refer to another disk after a reboot. Either the configured device now has a different UUID, or another device has the recorded UUID. Conn3x did not change any disk.",
       ],
       fix: [
         "- If the disk has a new device name, update the step's `device`, `path`, `devices` or `source` setting. Prefer the stable names in `/dev/disk/by-id`. For `filesystem` and `swap` steps, a new name forces replacement. If the replacement would delete the old file system or swap area, you must also run `conn3x state rm`.",
-        "- If you replaced or formatted the disk on purpose, run `conn3x state rm`. The next apply adopts or formats the new disk, so first remove any `overwrite` setting that you no longer need.",
+        "- If you replaced or formatted the disk on purpose, run `conn3x state rm`. The next apply then adopts or formats the new disk. To avoid erasing data by accident, first remove `overwrite` from the step unless you still need it.",
         "- If you are removing the step, run `conn3x state rm` and delete the step from the configuration.",
         "List the devices with their UUIDs, find the address of the instance, and remove it from the state if necessary:",
       ],
@@ -117,7 +117,7 @@ export const safety: ExplanationTopic = {
       notes: [
         "If you run OpenTofu directly, use `tofu state rm`. Removing an instance from the state does not edit `/etc/fstab`. If a `swap` or `mount` step no longer uses the old device name, delete the old line manually.",
         "While a disk is detached, its UUIDs remain in the state, and the `filesystem`, `swap` and `lvm` steps report `device_missing` as drift. If you run `conn3x destroy` at that point, Conn3x removes the step from the state and deletes its `/etc/fstab` entry. The data stays on the disk.",
-        "If an earlier step recreates the missing file system of a `mount` step, run `conn3x state rm` for the `mount` step. Likewise, if a volume group is recreated and its `lvm` step does not set `devices`, run `conn3x state rm` for the `lvm` step.",
+        "If the file system that a `mount` step uses was lost and an earlier step recreates it, run `conn3x state rm` for the `mount` step. Likewise, if a volume group is recreated and its `lvm` step does not set `devices`, run `conn3x state rm` for the `lvm` step.",
         "If the configured disk is blank and no other device has the recorded UUID, Conn3x formats the disk again.",
         "The `swap` and `mount` steps do not record a UUID for regular files, zram devices, or paths in `/dev/mapper` and `/dev/disk/by-*` (except `by-path`). A `mount` step with the `noauto` option never records a UUID.",
       ],
@@ -127,7 +127,7 @@ export const safety: ExplanationTopic = {
       title: "A file system could not be mounted at boot",
       cause: [
         "If a local file system in `/etc/fstab` cannot be mounted at boot, systemd enters emergency mode and does not start sshd. To prevent this, a `mount` step fails if its source is missing, has a different file system type, or cannot be mounted with the configured options. `/etc/fstab` is left unchanged.",
-        "The step tests the `/etc/fstab` entry even if you set `mounted = false`. For this test, Conn3x mounts the file system in a private mount namespace, and does so read-only if possible.",
+        "The step tests the `/etc/fstab` entry even if you set `mounted = false`. The test mounts the file system in a private mount namespace, in read-only mode if possible.",
       ],
       fix: [
         "Correct `source`, `type` or `options`. If the host can boot without the file system, add the mount option `nofail` or `noauto` and set `mounted = false`. A missing source then causes only a warning. To list the devices and their file system types, run:",
