@@ -47,7 +47,7 @@ export const hostCommands: readonly CommandDefinition[] = [
         name: "out",
         value: "FILE",
         description:
-          "Save the plan, including sensitive values, for conn3x apply FILE. With -format=html, write the HTML page instead",
+          "Save the plan, including sensitive values, to a file that you can pass to conn3x apply. With -format=html, save an HTML report instead",
       },
       {
         kind: "value",

@@ -37,7 +37,7 @@ export function limitPrograms(
     return errorDiagnostic(
       "conflicting-options",
       "Conflicting options",
-      `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and any commands in the configuration. Use -engine=embedded instead.`,
+      `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and can run local commands from the configuration. Use -engine=embedded instead.`,
     );
   if (isRefused || (!logsIn && !startsPrograms && !localHostCommands.includes(name)))
     disableProgramExecution();

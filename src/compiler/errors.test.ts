@@ -181,7 +181,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects a kind's setting outside the kind block": {
     text: step('    «mode» = "0644"\n    file {\n      path = "/a"\n    }'),
     summary: 'Unknown argument "mode"',
-    detail: "move it into the kind block",
+    detail: "move it into the nested block for that action",
   },
   "rejects an unknown handler kind": {
     text: inCircuit(
@@ -254,7 +254,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects on_remove in both the step and the kind block": {
     text: step('    on_remove = "keep"\n    file {\n      path = "/a"\n      «on_remove» = "keep"\n    }'),
     summary: 'Duplicate setting "on_remove"',
-    detail: "Remove it from the kind block",
+    detail: "Remove the duplicate from the nested block",
   },
   "rejects a list as for_each": {
     text: step('    for_each = «["a"]»\n    file {\n      path = "/a"\n    }'),

@@ -15,12 +15,12 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects two moves from the same source": {
     text: move("conn3x_file.a", "conn3x_file.b") + move("conn3x_file.a", "conn3x_file.c", "«moved»"),
     summary: "Ambiguous move of conn3x_file.a",
-    detail: "main.circuit.hcl:1 moves it to conn3x_file.b, but this block moves it to conn3x_file.c.",
+    detail: "main.circuit.hcl:1 moves the object to conn3x_file.b, but this block moves it to conn3x_file.c.",
   },
   "rejects two moves to the same destination": {
     text: move("module.a", 'module.c["x"]') + move("module.b", 'module.c["x"]', "«moved»"),
     summary: 'Ambiguous move to module.c["x"]',
-    detail: "main.circuit.hcl:1 moves module.a to this address, and this block moves module.b to it.",
+    detail: "main.circuit.hcl:1 moves module.a to the same address that this block moves module.b to.",
   },
   "rejects a move whose source and destination are the same": {
     text: move("conn3x_file.a[0]", "conn3x_file.a[0]", "«moved»"),
@@ -51,7 +51,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects renaming a host to two different names": {
     text: inWeb(move("host.x", "host.a"), move("host.x", "host.b", "«moved»")),
     summary: "Ambiguous move of host.x",
-    detail: "moves it to host.a, but this block moves it to host.b.",
+    detail: "moves the object to host.a, but this block moves it to host.b.",
   },
   "rejects a cycle of host moves": {
     text: inWeb(move("host.x", "host.y", "«moved»"), move("host.y", "host.x")),

@@ -57,5 +57,5 @@ function describeVariableAccess(
     return `${variable} is not passed to the plug-in, because the plug-in does not declare it.`;
   return allowed.includes(variable)
     ? `The plug-in receives the environment variable ${variable}.`
-    : `The plug-in declares ${variable} but does not receive it. To pass it, add it to the plug-in's "environment" in ${settingsFile}.`;
+    : `The plug-in declares ${variable} but does not receive it. To pass the variable, add its name to the plug-in's "environment" in ${settingsFile}.`;
 }

@@ -44,7 +44,7 @@ export async function runPluginNew({
     ]);
     return 1;
   }
-  terminal.out(`Created ${directory}. Follow its README.md to build, test and use the kind.\n`);
+  terminal.out(`Created ${directory}. Follow its README.md to build, test and use the new plug-in.\n`);
   return 0;
 }
 

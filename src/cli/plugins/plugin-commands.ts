@@ -5,13 +5,13 @@ import { checkDuration, oneOf } from "../command-line/option.ts";
 export const pluginCommands: readonly CommandDefinition[] = [
   command({
     name: "plugin new",
-    summary: "Create a step kind with tests from a template",
+    summary: "Generate a plug-in for a new kind of step, including tests",
     description:
       "For TypeScript, this command creates an npm package in the directory conn3x-kind-NAME. For Python or Go, it creates a program in the directory conn3x-resource-NAME.",
     args: [
       {
         name: "NAME",
-        description: "Name of the kind, which is also the name of its block in a step",
+        description: "Name of the new step kind. Steps use this name as the block type",
         required: true,
       },
     ],

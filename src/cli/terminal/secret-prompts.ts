@@ -39,5 +39,5 @@ const missingPasswordError = (canPrompt: boolean): Diagnostic =>
     : errorDiagnostic(
         "become-password-prompt-unavailable",
         "Cannot prompt for the become password",
-        "-ask-become-pass requires a terminal. It does not read from a pipe and cannot be combined with -input=false. Set become_password in the ssh block from a sensitive variable instead.",
+        "-ask-become-pass requires a terminal. It does not read from a pipe and cannot be combined with -input=false. Instead, assign a sensitive variable to become_password in the ssh block.",
       );

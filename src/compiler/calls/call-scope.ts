@@ -95,7 +95,7 @@ function checkPerHostReference(
   if (root === "host")
     return problem(
       "host",
-      `Refer to host in the steps of the module, or pass a map keyed by host name and use ${lookupExample} in the module.`,
+      `Use the "host" object in the module's steps instead, or pass a map keyed by host name and use ${lookupExample} in the module.`,
     );
   const step = root === "step" && node.kind === "attributeAccess" ? steps.get(node.name) : undefined;
   if (step?.kind === undefined || step.runOnce) return undefined;

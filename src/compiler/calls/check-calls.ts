@@ -62,7 +62,7 @@ export function checkCallable(
     const advice =
       plain.mode === "data"
         ? "Read the data source in the calling configuration and pass the result as a variable, or use a custom_facts step."
-        : "Rewrite the resource as a step, with run_once and run_on if necessary.";
+        : "Rewrite the resource as a step. If necessary, set run_once to run the step only once, and run_on to choose its host.";
     const detail = `${called}, so all of its resources must be steps or handlers that run on the hosts of that circuit. ${advice}`;
     return fail(
       "resource-outside-module-circuit",
@@ -184,7 +184,7 @@ export function warnAboutUncalledCircuits(
     if (!circuit.isCalled || used.has(circuit)) continue;
     const advice = root.circuits.includes(circuit)
       ? 'Add hosts, such as hosts = { web1 = "10.0.1.5" }, or call this directory from a module block in another circuit.'
-      : `Select it in a module block with circuit = "${circuit.name}".`;
+      : `To run the circuit, set circuit = "${circuit.name}" in the module block.`;
     report(
       warningDiagnostic(
         "circuit-without-hosts",

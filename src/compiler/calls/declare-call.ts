@@ -18,7 +18,7 @@ import { checkCallable, circuitCallArguments, selectCalledCircuit } from "./chec
 
 const setInStepsAdvice = "Set this argument in the steps of the module instead.";
 const setInCircuitAdvice =
-  "Set this in the outermost circuit instead. The setting then also applies to the modules that the circuit calls.";
+  "Move this setting to the top-level circuit. It then also applies to all modules that the circuit calls.";
 
 /**
  * Hints for arguments such as `count`, which a `module` block inside a circuit does not support. A module may still

@@ -96,10 +96,10 @@ function checkUnambiguous(
     const detail = `The same move is already declared at ${formatFileAndLine(sameFrom.range)}. Remove one of the blocks.`;
     report(warningDiagnostic("duplicate-move", `Duplicate move of ${from}`, detail, { range }));
   } else if (sameFrom !== undefined) {
-    const detail = `The block at ${formatFileAndLine(sameFrom.range)} moves it to ${sameFrom.to}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`;
+    const detail = `The block at ${formatFileAndLine(sameFrom.range)} moves the object to ${sameFrom.to}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`;
     report(errorDiagnostic("ambiguous-move-source", `Ambiguous move of ${from}`, detail, { range }));
   } else if (sameTo !== undefined) {
-    const detail = `The block at ${formatFileAndLine(sameTo.range)} moves ${sameTo.from} to this address, and this block moves ${from} to it. If one object was renamed twice, chain the moves: from the first name to the second, and from the second to the current one.`;
+    const detail = `The block at ${formatFileAndLine(sameTo.range)} moves ${sameTo.from} to the same address that this block moves ${from} to. If one object was renamed twice, chain the moves: from the first name to the second, and from the second to the current one.`;
     report(errorDiagnostic("ambiguous-move-destination", `Ambiguous move to ${to}`, detail, { range }));
   }
   return sameFrom === undefined && sameTo === undefined;

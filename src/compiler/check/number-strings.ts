@@ -31,7 +31,7 @@ export function checkNumberStrings(
   if (type.kind !== "string" || expression.kind !== "number" || !hasRedundantZeros(expression.text)) return;
   const { text } = expression;
   const detail = isSecret
-    ? "This setting takes a string, and the number loses its leading or trailing zeros. Write it in quotes."
+    ? "This setting takes a string, and converting the number to a string drops its leading or trailing zeros. Put the value in quotes."
     : `This setting takes a string, and the number ${text} becomes the string "${BigFloat.parse(text)}". Write "${text}" in quotes to keep every digit.`;
   report(
     warningDiagnostic("number-loses-digits", "Number loses digits as a string", detail, {

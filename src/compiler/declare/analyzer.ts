@@ -47,7 +47,7 @@ export function warnAboutAnalyzersInModule(
   report: DiagnosticCallback,
 ): void {
   const detail =
-    "Only the root module can configure analyzers, and they also check its child modules. Move this block to the root module.";
+    "Analyzers can be configured only in the root module, and apply to all child modules. Move this block to the root module.";
   for (const { range } of analyzers)
     report(
       warningDiagnostic("analyzer-in-module", "An analyzer in a module has no effect", detail, { range }),

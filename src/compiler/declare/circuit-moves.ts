@@ -149,7 +149,7 @@ function repeatedSourceDiagnostic(
     : errorDiagnostic(
         "ambiguous-move-source",
         `Ambiguous move of ${from}`,
-        `The block at ${formatFileAndLine(first.header)} moves it to ${before}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`,
+        `The block at ${formatFileAndLine(first.header)} moves the object to ${before}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`,
         { range },
       );
 }

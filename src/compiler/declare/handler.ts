@@ -72,9 +72,9 @@ function getArgumentAdvice(name: string): string | undefined {
       return "A handler runs on each host where a notifying step made a change.";
     case "ignore_errors":
     case "on_remove":
-      return "It is available only in steps.";
+      return "This argument is available only in steps.";
     case "depends_on":
-      return "A handler runs after all steps and earlier handlers of its circuit. To run it sooner, list it in the depends_on of the step that must follow it.";
+      return "A handler runs after all steps and earlier handlers of its circuit. To run the handler before a particular step, add the handler to that step's depends_on.";
     case "tags":
       return "A handler runs whenever a selected step notifies it. Set the tags on the notifying steps instead.";
     default:

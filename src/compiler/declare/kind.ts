@@ -79,7 +79,7 @@ function reportUnknownKind(
     errorDiagnostic(
       "unknown-kind",
       `Unknown ${role} kind ${quoted(block.type)}`,
-      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : advice}`,
+      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts are gathered automatically, so you can refer to host.facts without adding a step." : advice}`,
       { range: block.typeRange },
     ),
   );

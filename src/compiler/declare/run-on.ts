@@ -104,7 +104,7 @@ function resolveRunOnObject(
       errorDiagnostic(
         "unsupported-run-on-setting",
         `"${name}" is not supported in run_on`,
-        `In a step with run_on, "host" and "each" still refer to the original host, not to the host that runs the step. Remove "${name}" from run_on, or set it on the original host.`,
+        `In a step with run_on, "host" and "each" still refer to the original host, not to the host that the step is delegated to. Remove "${name}" from run_on, or set it on the original host.`,
         { range },
       ),
     );

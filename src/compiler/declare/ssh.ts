@@ -38,7 +38,7 @@ export function declareSsh(
       errorDiagnostic(
         "duplicate-setting",
         'Duplicate setting "ssh"',
-        `Use either a block or an argument in ${where}, not both.`,
+        `In ${where}, use either an ssh block or an ssh argument, not both.`,
         {
           range: block.header,
         },

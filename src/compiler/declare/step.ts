@@ -96,9 +96,11 @@ function createStepRules(kinds: KindRegistry): BlockBodySchema {
     blocks: blockTypes,
     otherBlocks: true,
     advice: (name) => {
-      if (stepKinds.includes(name)) return `The kind of a step must be a block: ${name} { … }.`;
+      if (stepKinds.includes(name))
+        return `Write the step's action as a nested block, without an equals sign: ${name} { … }.`;
       if (name === "count") return "To create multiple instances on a host, use for_each.";
-      if (settings.has(name)) return "If it is a setting of the step's kind, move it into the kind block.";
+      if (settings.has(name))
+        return "If this argument configures the step's action, move it into the nested block for that action, such as file { … }.";
       return taskKeywordAdvice.get(name);
     },
   };

@@ -147,7 +147,7 @@ function resolveHandlerDependency(
     return fail(
       "invalid-dependency",
       "A circuit cannot depend on a handler",
-      "List the handler in the depends_on of the step that must follow it. To wait for a handler of another circuit, depend on that circuit with circuit.NAME.",
+      "To run a step after the handler, add the handler to that step's depends_on. To wait for a handler of another circuit, depend on that circuit with circuit.NAME.",
     );
   }
   const handler = circuit.handlers.find((one) => one.name === name);

@@ -63,13 +63,13 @@ export function checkLateNotifications(circuit: CircuitDeclaration, report: Diag
           ? errorDiagnostic(
               "dependency-cycle",
               `Dependency cycle between "${step.name}" and handler "${name}"`,
-              "A handler runs after the steps that notify it and before the steps that list it in depends_on, so one step cannot do both. Remove one of the two references, or notify a second handler instead.",
+              "A handler runs after the steps that notify it and before the steps that list it in depends_on, so a step cannot both notify a handler and depend on it. Remove one of the two references, or notify a second handler instead.",
               { range },
             )
           : errorDiagnostic(
               "handler-notified-too-late",
               `Handler "${name}" is notified after it has run`,
-              `The handler runs once, before "${waiting.name}", which depends on it. Move "${step.name}" before "${waiting.name}", or notify a second handler instead.`,
+              `The handler runs only once, and must run before "${waiting.name}" because "${waiting.name}" depends on it. Move "${step.name}" before "${waiting.name}", or notify a second handler instead.`,
               { range },
             ),
       );

@@ -29,8 +29,7 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
       meaning: {
         code: "unsupported-feature",
         summary: '"host.facts" is not supported by this version',
-        detail:
-          "Host facts require the resource type that gathers them, which is not available in this version.",
+        detail: "This version of Conn3x does not include the resource type that gathers host facts.",
       },
     };
   }

@@ -36,7 +36,7 @@ export function withCircuitLogins(
       errorDiagnostic(
         "circuit-logins-conflict",
         'Conflicting "circuit_logins" setting',
-        "Conn3x generates this setting when a circuit has login secrets, and would overwrite this value. Move the secrets to the circuit's ssh block or its hosts, and remove the setting from the provider block.",
+        "Conn3x generates this setting when a circuit has login secrets, which would overwrite the value that you set. Move the secrets to the circuit's ssh block or its hosts, and remove the setting from the provider block.",
         { range: own.nameRange },
       ),
     );

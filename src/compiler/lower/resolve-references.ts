@@ -192,7 +192,7 @@ function resolveHost(
     errorDiagnostic(
       "unsupported-attribute",
       `Unknown attribute "${node.name}" of host`,
-      `The host object has no attribute with this name. ${suggestOrListChoices(node.name, hostAttributes)} Put custom values in the host's vars.`,
+      `The host object has no attribute with this name. ${suggestOrListChoices(node.name, hostAttributes)} Define custom values in the host's vars.`,
       { range: node.nameRange },
     ),
   );

@@ -63,8 +63,10 @@ const misplacedAdvice = {
   drift: 'The "drift" block belongs directly in the step. Move it up one level.',
   skipped: "Conn3x computes this attribute. Remove it.",
   applied: "Conn3x computes this attribute. Remove it.",
-  managed: "Conn3x generates this setting from the paths that other steps manage on the host. Remove it.",
-  removed_later: "Conn3x generates this setting from the packages that later steps remove. Remove it.",
+  managed:
+    "Remove this setting. Conn3x sets it automatically to the paths that other steps manage on the host.",
+  removed_later:
+    "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };
@@ -324,7 +326,7 @@ const duplicateOnRemoveError = (second: Attribute): Diagnostic =>
   errorDiagnostic(
     "duplicate-setting",
     'Duplicate setting "on_remove"',
-    "The enclosing step already sets on_remove. Remove it from the kind block.",
+    "The enclosing step already sets on_remove. Remove the duplicate from the nested block.",
     {
       range: second.nameRange,
     },

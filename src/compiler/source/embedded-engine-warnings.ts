@@ -79,7 +79,7 @@ const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
 function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =
-    "Plain OpenTofu and Terraform accept only whole resources and modules in a removed block, and will reject this one. To remove a single instance, take it out of its for_each or count.";
+    "Plain OpenTofu and Terraform accept only whole resources and modules in a removed block, and will reject this one. To remove a single instance, delete its key from for_each or reduce count.";
   return [
     warningDiagnostic(
       "instance-removal-requires-embedded-engine",

@@ -93,6 +93,6 @@ async function rollBack(session: Session, id: string, seconds: number): Promise<
       : `The rollback failed: ${stderr.toString("utf8").trim()}`;
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    return `The original connection was also lost. The host rolls the change back automatically ${seconds} s after it was made.`;
+    return `The original connection was also lost. A timer on the host automatically rolls back the change ${seconds} s after the change was made.`;
   }
 }

@@ -49,6 +49,6 @@ export function applyDiagnostic(kind: AnyStepKind, error: unknown, progress: Ope
   return kind.program === undefined
     ? diagnostic
     : withSentence(
-        `The operations of the plug-in ${kind.program} may have changed the host. The next plan will read the host again.`,
+        `The plug-in ${kind.program} may have changed the host. The next plan will read the host again.`,
       );
 }

@@ -85,7 +85,7 @@ export function assertWritesAllowed(refusal: Diagnostic | undefined): void {
  */
 export function hostChangedError(object: string, names: readonly string[], isUntouched = true): Diagnostic {
   const change = names.length === 0 ? "no longer exists" : `has changed (${names.join(", ")})`;
-  const done = isUntouched ? "No changes were made" : "No further changes are made";
+  const done = isUntouched ? "No changes were made" : "No further changes will be made";
   return errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",

@@ -132,7 +132,7 @@ const writtenByAnotherWarning = ({ login }: Session, kind: AnyStepKind, prior: P
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
-    `${kind.id.of(prior)} on ${login.host} was kept, because another step or the replacement of this step wrote the same object earlier in this run. The old instance was only removed from the state.`,
+    `${kind.id.of(prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
   );
 
 const incompleteRemovalWarning = (kind: AnyStepKind, prior: PlainObject): Diagnostic =>

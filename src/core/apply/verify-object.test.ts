@@ -31,7 +31,9 @@ describe("a setting that still differs", () => {
 
   test("is reported with both values, and blamed on another process if no cause is known", () => {
     const { detail, withoutValues } = failure("enabled", after);
-    expect(detail).toContain('"enabled" is false instead of true. Another process may be changing it.');
+    expect(detail).toContain(
+      '"enabled" is false instead of true. Another process may be modifying the object.',
+    );
     expect(withoutValues).toContain('"enabled" does not have the expected value.');
   });
 

@@ -95,7 +95,9 @@ const mismatchFailureFactory =
   (problem: string, withoutValues = problem, setting?: string): InstanceFailure => {
     // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =
-      after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
+      after.state === "unreadable"
+        ? ""
+        : "Another process may be modifying the object. Run plan again to check.";
     const cause = kind.explainMismatch?.(desired, after, show) ?? fallback;
     const describe = (text: string) =>
       `${kind.id.of(desired)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();

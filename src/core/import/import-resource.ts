@@ -101,7 +101,10 @@ function describeIdFormat({
   id,
   importForm,
 }: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
-  const form = importForm ?? id.from[0]?.toUpperCase() ?? "any word, because a host has only one such object";
+  const form =
+    importForm ??
+    id.from[0]?.toUpperCase() ??
+    "an arbitrary name, because each host has only one object of this type";
   return `For ${name}, the part of the import ID after the host is ${form}.`;
 }
 

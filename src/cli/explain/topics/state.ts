@@ -8,7 +8,7 @@ export const state: ExplanationTopic = {
       title: "Another run holds the state lock",
       cause: [
         "Conn3x locks the state so that two runs cannot overwrite each other's results. The error message shows who holds the lock and when it was acquired.",
-        "If a run is killed, the next run on the same machine automatically releases the stale lock on a state file. A PostgreSQL lock is released when its connection closes. A lock can remain after a run has ended if it was acquired on another machine or in an HTTP backend.",
+        "If a run is killed, the next run on the same machine automatically releases the stale lock on a state file. A PostgreSQL lock is released when its connection closes. A stale lock is not released automatically if it was acquired on another machine or in an HTTP backend.",
       ],
       fix: [
         "Wait for the other run to finish. To wait automatically, pass an option such as `-lock-timeout=5m`. If you are certain that the other run has ended, release the lock with the ID from the error message:",
