@@ -17,7 +17,7 @@ import type { Kind } from "../resources/framework/kind.ts";
  */
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {
   const fault = (error: unknown) => {
-    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${describeErrorLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
+    const detail = `The step kind ${quoted(kind.name)} from the plug-in ${quoted(plugin)} threw an exception: ${describeErrorLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
     return new ThirdPartyCodeError({
       ...errorDiagnostic("plugin-failed", "Plug-in failed", detail),
       cause: error,

@@ -142,6 +142,12 @@ function boundaryError(path: string, access: FileAccessMode, root: string): Erro
       `the path is in .git or ~/.ssh, which a configuration is not allowed to ${access}`,
     );
   return access === "read"
-    ? systemError("ERR_CHECKOUT_READ", "the path leads outside the checkout, which -untrusted does not allow")
-    : systemError("ERR_CHECKOUT_WRITE", "the path leads outside the configuration directory");
+    ? systemError(
+        "ERR_CHECKOUT_READ",
+        "the path resolves to a location outside the checkout, which -untrusted does not allow",
+      )
+    : systemError(
+        "ERR_CHECKOUT_WRITE",
+        "the path resolves to a location outside the configuration directory",
+      );
 }

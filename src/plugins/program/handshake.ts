@@ -38,7 +38,7 @@ export function parseHandshake(
     throw pluginError(
       name,
       "uses an unsupported protocol version",
-      `The plug-in uses protocol version ${protocol}, but this release of Conn3x uses version ${protocolVersion}. Update the older of the two.`,
+      `The plug-in uses protocol version ${protocol}, but this release of Conn3x uses version ${protocolVersion}. Upgrade either the plug-in or Conn3x, whichever uses the older protocol.`,
     );
   const [, version, network, endpoint = "", declared] =
     /^conn3x\|\d+\|([\w.+-]{1,64})\|(unix|tcp)\|([^|\r]+)(?:\|(\w+(?:,\w+)*)?)?\r?$/.exec(line) ?? [];

@@ -82,7 +82,7 @@ export async function startBlockingPlugin(launch: LaunchOptions): Promise<Synchr
     abandoned ??= pluginError(
       launch.name,
       "was stopped",
-      "The plug-in was called after its run had finished.",
+      "The plug-in cannot be called because Conn3x has already shut it down.",
     );
     worker.ref();
     port.close();

@@ -135,7 +135,7 @@ function findAttributeProblem(attribute: WireAttribute, { kind }: Type): string 
     return "must be exactly one of: required, optional, computed, or optional and computed";
   if (hasDefault && (required || computed)) return "cannot have a default because it is required or computed";
   if (attribute.writeOnly && (kind !== "string" || computed || identity || attribute.queried || hasDefault))
-    return "is write-only and therefore must be a string that has no default and is not marked as computed, identity or queried";
+    return 'is write-only, so it must be a string without a default, and it must not set the "computed", "identity" or "queried" flag';
   if (!identity) return undefined;
   if (sensitive) return "cannot be sensitive because identity attributes appear in messages";
   if (kind !== "string" && kind !== "number")

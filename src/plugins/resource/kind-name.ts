@@ -32,7 +32,7 @@ export function getPluginKindName(program: string, prefix = resourcePrefix): str
     throw pluginError(
       program,
       "has a conflicting name",
-      `A kind or block named ${quoted(name)} already exists. Choose a different name.`,
+      `The name ${quoted(name)} is already used by a step kind or a block type. Rename the plug-in.`,
     );
   return name;
 }

@@ -35,14 +35,16 @@ class SizeLimitedSshAgent extends ssh2.OpenSSHAgent {
 function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | AgentError> {
   return new Promise((done) => {
     const timer = setTimeout(
-      () => done(new AgentError(`it did not respond within ${listTimeoutMs / 1000} s`)),
+      () => done(new AgentError(`the SSH agent did not respond within ${listTimeoutMs / 1000} s`)),
       listTimeoutMs,
     );
     agent.getIdentities((error, keys) => {
       clearTimeout(timer);
       // The `ssh2` library does not set error codes here, so the message text has to be compared.
       const isReachable = error?.message !== "Failed to connect to agent";
-      const reason = isReachable ? "it sent an invalid response" : "it cannot be reached";
+      const reason = isReachable
+        ? "the SSH agent sent an invalid response"
+        : "the SSH agent cannot be reached";
       done(error ? new AgentError(reason) : ((keys as ParsedKey[] | undefined) ?? []));
     });
   });

@@ -55,7 +55,9 @@ export function keyOffers(
 ): readonly AuthOffer[] {
   const bits = rsaBits(key.getPublicSSH());
   if (bits !== undefined && bits < algorithms.requiredRsaSize) {
-    notes.push(`${label}: it has ${bits} bits, but required_rsa_size is ${algorithms.requiredRsaSize}`);
+    notes.push(
+      `${label} was skipped because it has ${bits} bits, but required_rsa_size is ${algorithms.requiredRsaSize}`,
+    );
     return [];
   }
   const signing = signatureVariants(key, algorithms.pubkeyAcceptedAlgorithms);
@@ -108,7 +110,7 @@ export function passwordOffers(
             return;
           }
           const promptText = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
-          const note = `the prompt ${JSON.stringify(printableExcerpt(promptText))}: only a single password prompt is supported`;
+          const note = `Conn3x did not respond to the prompt ${JSON.stringify(printableExcerpt(promptText))} because it supports only a single password prompt`;
           // Limit the number of notes in the error message, because a host can send any number of prompts.
           if (notes.length < maxNotes && !notes.includes(note)) notes.push(note);
           finish([]);

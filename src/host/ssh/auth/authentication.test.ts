@@ -16,7 +16,7 @@ async function adviceForMethods(methods: readonly string[]): Promise<string | un
 }
 
 test("contacts the SSH agent if the host accepts public keys", async () => {
-  expect(await adviceForMethods(["publickey"])).toContain("agent: it cannot be reached");
+  expect(await adviceForMethods(["publickey"])).toContain("agent keys (the SSH agent cannot be reached)");
 });
 
 test("does not contact the SSH agent if the host accepts only passwords", async () => {

@@ -144,7 +144,7 @@ async function createOfferStages(
   });
   const agentStage = keyStage("agent", async () => {
     const agentKeys = await agent?.listKeys();
-    if (agentKeys instanceof Error) notes.push(`agent: ${systemReason(agentKeys)}`);
+    if (agentKeys instanceof Error) notes.push(`agent keys (${systemReason(agentKeys)})`);
     if (agentKeys === undefined || agentKeys instanceof Error) return [];
     const isConfigured = isOneOfKeys(await loadConfiguredPublicKeys(login));
     if (keyProblem !== undefined && !agentKeys.some(isConfigured)) notes.push(keyProblem);

@@ -115,7 +115,7 @@ export async function openFactShell(
     }
     const allowed =
       late!.reads && time.left() <= 0
-        ? "the time that was left for gathering facts from this host"
+        ? "the remaining time allowed for gathering facts from this host"
         : `${timeoutSeconds(late!)} s`;
     const [first, ...rest] = finish();
     if (first!.reads) time.exhaust();

@@ -6,7 +6,7 @@
 /** The variables that change a tool's output, options or files, grouped by the programs that read them. */
 const interferingVariables: Readonly<Record<string, readonly string[]>> = {
   "environ(7), gettext(3): the language": ["LANGUAGE"],
-  "sh(1): words, start-up files, where `cd` looks and what it prints": [
+  "sh(1): word splitting, start-up files, the `cd` search path (CDPATH), globbing and POSIX mode": [
     "IFS",
     "ENV",
     "BASH_ENV",
@@ -16,7 +16,7 @@ const interferingVariables: Readonly<Record<string, readonly string[]>> = {
     "POSIX_ME_HARDER",
     "_POSIX2_VERSION",
   ],
-  "coreutils: colours, sizes, quotes, times, temporary files": [
+  "coreutils: output colours, block sizes, quoting style, time format and the temporary directory": [
     "LS_COLORS",
     "LS_OPTIONS",
     "CLICOLOR",

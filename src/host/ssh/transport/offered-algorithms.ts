@@ -129,8 +129,8 @@ export function algorithmMismatchError(
     host,
     `${host} supports none of the allowed ${description}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
     weak.length > 0
-      ? `These algorithms are weak, so upgrade or reconfigure sshd on the host. To allow one until then, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh block of this host.`
-      : 'Try transport = "openssh", which may support one of them.',
+      ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh block of this host.`
+      : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
     false,
     { cause: error },
   );

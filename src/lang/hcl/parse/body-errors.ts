@@ -113,7 +113,7 @@ export function failAtName(p: Parser, name: string, range: SourceRange): void {
       p,
       "missing-equals-sign",
       'Missing "="',
-      `"${name}" must be followed by "=" and a value for an attribute, or by any labels and "{" for a block.`,
+      `To set an attribute, follow "${name}" with "=" and a value. To start a block, follow it with the block labels, if any, and "{".`,
     );
   }
 }
@@ -142,7 +142,7 @@ export function failHeader(
     p.at = at;
     fail(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
   } else if (kind === TokenKind.Assign) {
-    const detail = `A block is defined without an equals sign, and an attribute cannot have labels. Use ${header} { … }.`;
+    const detail = `Only blocks can have labels, and a block header must not contain an equals sign. Use ${header} { … }.`;
     failHere(p, "unexpected-equals-sign", 'Unexpected "=" after block labels', detail);
   } else {
     const detail = `The block header ${header} must be followed by "{" or by another label, which is a quoted string or an identifier.`;

@@ -79,7 +79,7 @@ export const aclKind = defineStep({
         found.recurse === false
           ? [
               {
-                text: "The ACL entry differs on some paths inside the directory.",
+                text: "Some files or subdirectories in the directory do not match the configured ACL entry.",
                 remedy: "Their ACLs will be updated.",
               },
             ]

@@ -63,7 +63,7 @@ export function checkRevocation(
       );
     if (file.isShared && hasRevokedLine(file, desired))
       return problem(
-        `${subject}, and the key is in that file. Conn3x does not edit it by default, because other users may depend on it. Revoke the key there in an earlier step with ${formatPathSetting(file)}.`,
+        `${subject}, and that file contains the key. By default, Conn3x does not edit the file, because other users may depend on it. To revoke the key, add an earlier step that sets ${formatPathSetting(file)}.`,
       );
   }
   return undefined;

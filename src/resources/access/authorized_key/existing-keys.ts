@@ -31,7 +31,7 @@ export function checkExistingKeyOptions(
     desired,
   ).find((entry) => !managedKeys.has(entry.key) && formatKeyOptions(entry) !== desired.options);
   if (existing === undefined) return undefined;
-  const detail = `The key ${getKeyFingerprint(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing the options could lock out the person who uses the key. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
+  const detail = `The key ${getKeyFingerprint(existing)} is already authorized for ${desired.user} with other options, and this step did not add the key. Replacing the options could lock out the person who uses the key. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
   // Fail before the apply makes any changes. If the SSH key is being moved here from another step, a failure partway
   // through would leave the key authorized but unmanaged.
   return markBlocking(

@@ -44,6 +44,6 @@ export function warnAboutSharedPath(
   settings: AuthorizedKey,
 ): readonly Diagnostic[] {
   if (!isReadForRoot) return [];
-  const detail = `sshd reads ${quoted(String(settings.path))} for other users besides ${settings.user}. A key in that file can also log in as those users, including root if sshd permits root logins. Use a separate file for each user, for example by setting AuthorizedKeysFile to /etc/ssh/keys/%u. If this access is intended, set user = "root".`;
+  const detail = `sshd reads ${quoted(String(settings.path))} for both ${settings.user} and other users. Any key in that file can also be used to log in as those users, including root if sshd permits root logins. Use a separate file for each user, for example by setting AuthorizedKeysFile to /etc/ssh/keys/%u. If this access is intended, set user = "root".`;
   return [warningAt("path", "shared-key-file", "Key file is shared with other users", detail)];
 }

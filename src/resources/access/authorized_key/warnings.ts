@@ -32,11 +32,11 @@ export function warnAboutLoginKey(
       !after.has(entry.key),
   );
   if (lost === undefined) return [];
-  const logsIn = login.key === undefined ? "may be logged in" : "logs in";
+  const logsIn = login.key === undefined ? "may be logged in" : "is logged in";
   return [
     lockoutWarning(
       "key",
-      `This run ${logsIn} as ${login.user} with the key ${getKeyFingerprint(lost)}, which this step removes or restricts. Make sure that the next run can log in with another key.`,
+      `Conn3x ${logsIn} to the host as ${login.user} with the key ${getKeyFingerprint(lost)}, and this step removes or restricts that key. Make sure that Conn3x can log in with another key on the next run.`,
     ),
   ];
 }
@@ -54,7 +54,7 @@ export function warnAboutOtherSteps(
     )
   )
     return [];
-  const detail = `Another step, or another instance of this step, adds a key to ${locateKeyFile(settings)}, but "exclusive" removes that key. Declare all keys in one step, for example with key = join("\\n", …).`;
+  const detail = `Another step, or another instance of this step, adds a key to ${locateKeyFile(settings)}, but this step removes that key because "exclusive" is set. Declare all keys in one step, for example with key = join("\\n", …).`;
   return [
     warningAt("exclusive", "managed-key-removed", "Step removes a key that another step manages", detail),
   ];
