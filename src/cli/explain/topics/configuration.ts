@@ -80,7 +80,7 @@ export const configuration: ExplanationTopic = {
       codes: ["host-dependency-cycle", "cross-host-reference"],
       title: "A dependency conflicts with the order of hosts",
       cause: [
-        'With a rollout or `order = "host"`, one host can start a later step before the other hosts have finished an earlier step. The configuration therefore cannot require a step to finish on all hosts before a later step starts. This error occurs, for example, if a step refers to another step's instances on all hosts.',
+        'With a rollout or `order = "host"`, one host can start a later step before the other hosts have finished an earlier step. The configuration therefore cannot require a step to finish on all hosts before a later step starts. This error occurs, for example, if a step refers to the instances of another step on all hosts.',
       ],
       fix: [
         "Remove the `rollout` block or the `order` setting, or move the steps that must finish on all hosts into a separate circuit. If you only need a value from the same host, use `step.NAME`, which refers to the step's instance on the current host:",
