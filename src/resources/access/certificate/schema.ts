@@ -130,12 +130,12 @@ export const certificateSettings = {
       entries(validateChoice(subjectFields), validateSubjectValue)(fields, show) ??
       (/^[A-Z]{2}$/.test(fields.C ?? "XX")
         ? undefined
-        : "must have a two-letter uppercase country code as C"),
+        : "must set the country field C to a two-letter uppercase country code"),
   }),
   dns_names: stringList({
     optional: true,
     description:
-      "The host names that the certificate is valid for. Clients ignore the common name, so this defaults to `common_name` if that is a host name and the certificate is not a CA.",
+      "The host names that the certificate is valid for. Defaults to `common_name` if that is a host name and the certificate is not a CA, because TLS clients do not check the common name itself.",
     check: each((name, show) =>
       isIP(name) === 0
         ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "an ASCII host name")(name, show)

@@ -179,7 +179,7 @@ function warnAboutLoginPort(
   return [
     lockoutWarning(
       "port",
-      `This run logs in on port ${serverPort}${from}, and the firewall would block that connection. If the login fails after the change, the change is rolled back and the step fails. Allow the port in an earlier step.`,
+      `Conn3x logs in on port ${serverPort}${from}, and the firewall would block that connection. If the login fails after the change, the change is rolled back and the step fails. Allow the port in an earlier step.`,
     ),
   ];
 }

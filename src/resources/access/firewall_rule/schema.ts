@@ -17,7 +17,8 @@ function validateSource(text: string, show: Show): string | undefined {
   const network = parseNetwork(text);
   if (network === undefined)
     return `must be an IP address or a network such as "10.0.0.0/8"${show(`, not ${JSON.stringify(text)}`)}`;
-  if (network.prefix === 0) return "must be omitted to match connections from any address";
+  if (network.prefix === 0)
+    return "must not cover all addresses. To match connections from any address, omit the setting";
   return network.hasHostPart
     ? `must be either an address without a prefix length, or a network address${show(` such as "${normaliseNetwork(text)}"`)}`
     : undefined;
@@ -50,7 +51,7 @@ export const firewallRuleSettings = {
     inheritsHostValue: true,
     default: "allow",
     description:
-      "The action for matching connections. `allow` (default) accepts them, `deny` silently drops the packets, and `reject` responds that the port is closed.",
+      "The action for matching connections. `allow` (default) accepts them, `deny` silently drops the packets, and `reject` refuses them with an error response.",
   }),
   state: {
     ...presence("the rule for this port and source is removed, even if Conn3x did not create it."),

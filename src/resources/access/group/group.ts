@@ -169,7 +169,7 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
       ? [
           lockoutWarning(
             "members",
-            `This run logs in as ${user}, and this step removes that user from the group ${planned.name}. The user will lose any sudo or SSH access that is granted through the group.`,
+            `Conn3x logs in as ${user}, and this step removes that user from the group ${planned.name}. The user will lose any sudo or SSH access that is granted through the group.`,
           ),
         ]
       : []),

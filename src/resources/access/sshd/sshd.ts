@@ -46,7 +46,7 @@ const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
 export const sshdKind = defineStep({
   name: "sshd",
   description:
-    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a second login succeeds. If that login fails, the change is rolled back. A timer on the host performs the rollback if Conn3x can no longer connect. If `Port` changes, the rest of the run connects to the new port.",
+    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a new SSH login succeeds. If that login fails, the change is rolled back. A timer on the host performs the rollback if Conn3x can no longer connect. If `Port` changes, the rest of the run connects to the new port.",
   example: `step "keys_only" {
   sshd {
     name = "keys-only"
@@ -173,11 +173,11 @@ function describeLockouts(
   return [
     ...blockingKeywords.map(
       (keyword) =>
-        `This run logs in as ${login.user}, and the new ${keyword} value would block that login as the host is currently configured. If the login fails after the change, the change is rolled back and the step fails.`,
+        `Conn3x logs in as ${login.user}. With the host's current configuration, the new ${keyword} value would block that login. If the login fails after the change, the change is rolled back and the step fails.`,
     ),
     ...(isMoving
       ? [
-          `This run logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. The run will switch to the new port, or roll back the change if it cannot connect. Set the new port in the ssh block before the next run.`,
+          `Conn3x logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. Conn3x will switch to the new port, or roll back the change if it cannot connect. Set the new port in the ssh block before the next run.`,
         ]
       : []),
   ];

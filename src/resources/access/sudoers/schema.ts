@@ -105,7 +105,7 @@ export const sudoersSettings = {
   content: string({
     optional: true,
     description:
-      "The complete content of the file in sudoers(5) syntax. It cannot be combined with the settings that build a rule, such as `users` and `commands`.",
+      "The complete content of the file in sudoers(5) syntax. It cannot be combined with the settings that define a rule, such as `users` and `commands`.",
   }),
   state: {
     ...presence("the file is removed, even if Conn3x did not create it."),

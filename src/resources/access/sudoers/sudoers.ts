@@ -118,7 +118,7 @@ fi`;
 export const sudoersKind = defineStep({
   name: "sudoers",
   description:
-    "Manages a file in `/etc/sudoers.d`. The file contains either one rule that is built from the settings, or arbitrary `content`. It has mode `0440` and is validated with `visudo` before it takes effect. The plan warns if the change could remove the sudo access that Conn3x itself uses.",
+    "Manages a file in `/etc/sudoers.d`. The file contains either a single rule generated from the step's settings, or the text in `content`. It has mode `0440` and is validated with `visudo` before it takes effect. The plan warns if the change could remove the sudo access that Conn3x itself uses.",
   example: `step "reload_web" {
   sudoers {
     name     = "reload-web"
@@ -223,7 +223,7 @@ function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Prob
       attribute,
       "missing-argument",
       "Missing required setting",
-      `The setting "${attribute}" is missing. A sudoers step requires both "users" and "commands", or "defaults", or "content".`,
+      `The setting "${attribute}" is missing. Set both "users" and "commands" to define a rule, or use "defaults" or "content" instead.`,
     ),
   ];
 }
@@ -281,15 +281,16 @@ function warnAboutSudoLockout(
   )
     return [];
   const loss = {
-    none: "will no longer allow that. Unless another rule allows it",
-    denied: "will forbid the shell that Conn3x needs, or set noexec. Unless a later rule overrides it",
+    none: "will no longer grant that user sudo access. Unless another rule grants it",
+    denied:
+      "will prevent it from running shell commands, either by denying the shell or by setting noexec. Unless a later rule overrides this",
     "with password":
       "will require a password, which is not configured for this run. Unless a later rule overrides it",
   }[after];
   return [
     lockoutWarning(
       "name",
-      `This run uses sudo as ${login.user}, but ${getSudoersPath(planned)} ${loss}, later steps and runs will fail.`,
+      `Conn3x logs in as ${login.user} and uses sudo, but ${getSudoersPath(planned)} ${loss}, later steps and runs will fail.`,
     ),
   ];
 }

@@ -117,14 +117,14 @@ function warnAboutLoginLockout(
     [
       "shell",
       shell !== undefined && (facts.lacksShell || /\/(nologin|false|true)$/.test(shell)),
-      `but the new shell ${shell} is missing on the host or does not run commands`,
+      `but the new shell ${shell} is missing on the host or does not allow logins`,
     ],
     [
       "expires",
       hasPassed(parseExpiryDay(definiteValue(planned.expires) ?? "never")),
       "and this step expires that account",
     ],
-    ["locked", usesPassword && planned.locked === true, "and this step locks the password that the run uses"],
+    ["locked", usesPassword && planned.locked === true, "and this step locks the password that Conn3x uses"],
     [
       "locked",
       !usesPassword && facts.sshdLacksPam === true,
@@ -133,12 +133,12 @@ function warnAboutLoginLockout(
     [
       "password_hash",
       usesPassword && hash !== undefined && hash !== facts.shadow?.hash,
-      "and this step replaces the password that the run uses",
+      "and this step replaces the password that Conn3x uses",
     ],
   ];
   return losses
     .filter(([, applies]) => applies)
-    .map(([attribute, , text]) => lockoutWarning(attribute, `This run logs in as ${planned.name}, ${text}.`));
+    .map(([attribute, , text]) => lockoutWarning(attribute, `Conn3x logs in as ${planned.name}, ${text}.`));
 }
 
 export function describeSideEffects(planned: Planned<UserSettings>, facts: UserFacts): readonly string[] {
@@ -157,7 +157,7 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
     ...(uid === undefined
       ? []
       : [
-          `transfers the files in the home directory to the new UID, while other files keep the UID ${user.uid}`,
+          `changes the owner of the files in the home directory to the new UID, but files elsewhere keep the UID ${user.uid}`,
         ]),
     ...(home === undefined
       ? []

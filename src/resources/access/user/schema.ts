@@ -63,7 +63,7 @@ export const userSettings = {
     check: checkAccountName,
   }),
   state: {
-    ...presence("the account is deleted, and the settings that describe it are ignored."),
+    ...presence("the account is deleted, and settings such as `shell` and `groups` are ignored."),
     inheritsHostValue: true,
   } as const,
   uid: number({
@@ -76,7 +76,7 @@ export const userSettings = {
   group: string({
     ...observedOptional,
     description:
-      "The name of the primary group, which must already exist. If omitted, a new user is assigned the group with the same name as the user, which is created if necessary.",
+      "The name of the primary group, which must already exist. If omitted, a new user's primary group has the same name as the user and is created if necessary.",
     check: checkAccountName,
   }),
   groups: stringList({
@@ -136,7 +136,7 @@ export const userSettings = {
   expires: string({
     ...observedOptional,
     description:
-      "The date in UTC from which the account can no longer log in, such as `2030-12-31`, or `never`.",
+      "The date on which the account expires, such as `2030-12-31`, or `never`. The user cannot log in on or after that date (UTC).",
     check: validateExpiry,
   }),
   system: behaviourFlag(

@@ -91,7 +91,7 @@ export function checkBindSources(
   if (settings.allow_replaceable_paths === true)
     return [engineOperation(purpose, lines([asRoot, checkUserLinks(paths)]))];
   const reason =
-    "is in a directory that other users can modify. If they replace it with a symbolic link, the container engine follows that link as root at the next start.";
+    "is in a directory that other users can modify. If they replace it with a symbolic link, the container engine follows that link as root the next time the container starts.";
   return [
     engineOperation(
       purpose,

@@ -37,11 +37,11 @@ export const engineSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "The name of the object in the container engine.",
+    description: "The name of the container, network or volume in Podman or Docker.",
     check: (name) =>
       /^[A-Za-z0-9][\w.-]+$/.test(name)
         ? undefined
-        : "must consist of at least two letters, digits, `_`, `.` or `-`, and must start with a letter or digit",
+        : "must be at least two characters long, start with a letter or digit, and contain only letters, digits, `_`, `.` and `-`",
   }),
   engine: oneOf(engines, {
     optional: true,

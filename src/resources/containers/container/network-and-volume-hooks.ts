@@ -61,7 +61,7 @@ const partialMapSetting = (description: string) =>
  */
 export const driverSettings = (example: string) => ({
   options: partialMapSetting(`Driver-specific options, such as \`${example}\`.`),
-  labels: partialMapSetting("The labels to set on the object."),
+  labels: partialMapSetting("The labels to set on the network or volume."),
 });
 
 type NetworkOrVolumeSettings = typeof engineSettings & ReturnType<typeof driverSettings>;

@@ -34,7 +34,7 @@ import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript 
 import type { ContainerSpec } from "./settings-label.ts";
 
 const crlfAdvice =
-  'Podman converts CR LF to LF in a variable that is passed as an argument. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
+  'Podman converts CR LF to LF in an environment variable that is passed on the command line. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
 /** Returns a diagnostic for each reason why the host cannot run the container. */
 export function checkPrerequisites(

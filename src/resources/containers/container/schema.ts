@@ -57,7 +57,7 @@ export const allowReplaceablePaths = bool({
   optional: true,
   hostEffect: false,
   description:
-    "Whether to allow a host path in a directory that other users can modify, such as a home directory. Those users could replace the path with a symbolic link, and so make the engine mount any directory of the host at the next start. Defaults to `false`, which makes such a path an error when the step runs as root.",
+    "Whether to allow a host path in a directory that other users can modify, such as a home directory. Those users could replace the path with a symbolic link, which would let them mount any host directory into the container the next time it starts. Defaults to `false`, which makes such a path an error when the step runs as root.",
 });
 
 /**
@@ -179,7 +179,7 @@ export const containerSettings = {
     inheritsHostValue: true,
     default: "no",
     description:
-      "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, you must also set `quadlet` to start the container at boot. Alternatively, use `always` and enable `podman-restart.service`.",
+      "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, starting at boot also requires either `quadlet = true`, or the `always` policy with `podman-restart.service` enabled.",
   }),
   options: stringList({
     ...listFlags,
@@ -199,7 +199,7 @@ export const containerSettings = {
   triggers: {
     ...stepTriggers,
     description:
-      "Arbitrary values that cause the container to be recreated when they change. For example, `{ config = step.config.revision }` recreates it when the step that manages a mounted file makes a change.",
+      "Arbitrary values that cause the container to be recreated when they change. For example, `{ config = step.config.revision }` recreates it whenever the `config` step changes a mounted file.",
   },
   quadlet: bool({
     optional: true,
@@ -277,7 +277,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "volumes",
         "unsupported-quadlet-volume",
         "Unsupported volume in a quadlet",
-        "A volume ends with a backslash or whitespace. In a quadlet, Podman treats a trailing backslash as a line continuation and removes trailing whitespace. Append an option such as :rw to the volume.",
+        "An entry in volumes ends with a backslash or whitespace. In a quadlet, Podman treats a trailing backslash as a line continuation and removes trailing whitespace. Append an option such as :rw to the volume.",
       ),
     ];
   return [...secrets.values()].some(containsNewline)

@@ -28,7 +28,7 @@ const defaultMessage = "The condition is false.";
 export const assertKind = defineStep({
   name: "assert",
   description:
-    "Checks a condition on each host. If the condition is false, the plan shows a warning and the apply fails at this step on that host. The host's remaining steps are skipped, and other hosts continue.",
+    "Checks a condition on each host. If the condition is false, the plan shows a warning and the apply fails at this step on that host. The remaining steps on that host are skipped, but the run continues on other hosts.",
   example: `step "enough_memory" {
   assert {
     condition = host.facts.memory_mib >= 2048

@@ -63,13 +63,17 @@ export const waitForSettings = {
     description:
       "The URL to wait for, such as `http://localhost:8080/health`. The condition is met when the response has one of the status codes in `http_status`. The response body is ignored, redirects are not followed, and TLS certificates are verified. If the host only has BusyBox wget, the URL is visible in the process list during the request.",
     check: (url, show) =>
-      checkHttpUrl(url, show, "set http_status = [401], or wait for a command that authenticates"),
+      checkHttpUrl(
+        url,
+        show,
+        "set http_status = [401], or use the command setting to send an authenticated request",
+      ),
   }),
   http_status: numberList({
     default: defaultHttpStatuses,
     equivalent: (a, b) => isSameSet(a.map(String), b.map(String)),
     optional: true,
-    description: `The HTTP status codes that meet the condition. Defaults to \`[${defaultHttpStatuses.join(", ")}]\`.`,
+    description: `The HTTP status codes to wait for. Defaults to \`[${defaultHttpStatuses.join(", ")}]\`.`,
     check: (statuses) =>
       statuses.length > 0 && statuses.every((one) => Number.isInteger(one) && one >= 100 && one <= 599)
         ? undefined

@@ -42,7 +42,7 @@ export const factsSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether facts that steps can change, such as `hostname`, `addresses` and `mounts`, are already known in the first plan for a host. This setting only matters when you run OpenTofu or Terraform directly. It must be true to use these facts in `for_each`, and Conn3x enables it automatically for a circuit that does so. If one of these facts changes between the plan and the apply, the apply stops and you must run it again. Defaults to `false`.",
+      "Whether changeable facts, such as `hostname`, `addresses` and `mounts`, have known values in the first plan for a host instead of being known only after apply. This setting only matters when you run OpenTofu or Terraform directly. It must be true to use these facts in `for_each`, and Conn3x enables it automatically for a circuit that does so. If one of these facts changes between the plan and the apply, the apply stops and you must run it again. Defaults to `false`.",
   }),
   os: ofType(
     objectOf({
@@ -55,7 +55,7 @@ export const factsSettings = {
     {
       ...factOptions,
       description:
-        "The operating system. `name`, `version` and `codename` come from os-release(5) and are empty if that file does not define them. `family` is `debian`, `rhel`, `suse`, `alpine` or `arch`, and equals `name` for other distributions. `major` is the first number of the version, or 0 if the version has no number.",
+        "The operating system. `name`, `version` and `codename` come from os-release(5) and are empty if that file does not define them. `family` is `debian`, `rhel`, `suse`, `alpine` or `arch`. For other distributions, `family` is the same as `name`. `major` is the first number of the version, or 0 if the version has no number.",
     },
   ),
   kernel: string({ ...factOptions, description: "The kernel release, as reported by `uname -r`." }),
@@ -102,13 +102,13 @@ export const factsSettings = {
     {
       ...factOptions,
       description:
-        "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`, which uses CIDR notation such as `10.0.1.5/24`. The loopback interface and per-container interfaces are omitted.",
+        "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`. The addresses are in CIDR notation, such as `10.0.1.5/24`. The loopback interface and per-container interfaces are omitted.",
     },
   ),
   default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {
     ...factOptions,
     description:
-      "The IPv4 default route, or the IPv6 default route if the host has no IPv4 one. It has the attributes `interface`, `gateway` and `address`, which is the host's address on that route. All three are empty if the host has no default route.",
+      "The IPv4 default route, or the IPv6 default route if the host has no IPv4 one. It has the attributes `interface`, `gateway` and `address` (the host's own address on that route). All three are empty if the host has no default route.",
   }),
   dns: ofType(objectOf({ servers: listOf(stringType), search: listOf(stringType) }), {
     ...factOptions,

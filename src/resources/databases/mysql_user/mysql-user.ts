@@ -196,8 +196,8 @@ const mayLogPassword = (settings: PlannedMysqlAccount, facts: UserFacts): boolea
 function warnAboutPasswordLogging(settings: PlannedMysqlAccount, facts: UserFacts): readonly Diagnostic[] {
   if (!mayLogPassword(settings, facts)) return [];
   const cause = facts.rejectsHashes
-    ? "The server rejects hashes because of strict_password_validation"
-    : "Conn3x cannot compute the hash for this plugin";
+    ? "The server rejects password hashes because strict_password_validation is enabled"
+    : "Conn3x cannot compute the password hash for this authentication plugin";
   const detail = `${cause}, so a new password is sent in clear text. Conn3x turns off the general and slow query logs for its session if it has permission to do so, but the binary log and audit plugins may still record the password. To avoid this, use the plugin ed25519 or ${nativePlugin} with strict_password_validation = OFF.`;
   return [
     warningAt("password", "password-may-be-logged", "Password may appear in the server's logs", detail),

@@ -33,7 +33,7 @@ export const grantSettings = {
     required: true,
     identity: true,
     description:
-      "The type of object that the privileges apply to. Use `database`, `schema`, `table` or `sequence` for a single object. Use `all_tables`, `all_sequences` or `all_functions` for all such objects in the schema, in which case a new object without the privileges is reported as drift. Use `future_tables`, `future_sequences` or `future_functions` to set default privileges. Views are treated as tables.",
+      "The type of object that the privileges apply to. Use `database`, `schema`, `table` or `sequence` for a single object. Use `all_tables`, `all_sequences` or `all_functions` for all existing objects of that type in the schema. With these values, a new object that lacks the privileges is reported as drift. Use `future_tables`, `future_sequences` or `future_functions` to set default privileges. Views are treated as tables.",
   }),
   schema: string({
     ...name,
@@ -50,7 +50,7 @@ export const grantSettings = {
     ...name,
     optional: true,
     description:
-      "The role whose future objects the default privileges apply to. Defaults to the owner of the database.",
+      "The role that will create the objects. Default privileges apply only to objects that this role creates. Defaults to the owner of the database.",
   }),
   ...privilegeSettings,
   ...postgresqlLogin,

@@ -126,7 +126,7 @@ const selfDemotionError = persistentErrorAt(
   "superuser",
   lockoutError.code,
   lockoutError.summary,
-  "This step would remove superuser status from the role that it logs in as, and that role could not restore the status afterwards. Set login_user to a different superuser.",
+  "This step would remove superuser status from the role that Conn3x uses to connect to the database, so Conn3x could not undo the change. Set login_user to a different superuser.",
 );
 
 const causesLockout = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>

@@ -10,7 +10,7 @@ import { loginSettings, nameValidator } from "./settings.ts";
 
 export const mysqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the path of its Unix socket. Defaults to the local socket.",
-  user: "The database account to log in as. Defaults to the account in `~/.my.cnf` on the host. If that file names no account, the name of the operating system user that runs the step is used, such as `root` with `become`.",
+  user: "The database account to log in as. Defaults to the account in `~/.my.cnf` on the host. If that file does not specify an account, Conn3x uses the name of the operating system user that runs the step, such as `root` with `become`.",
 });
 
 export const quoteIdentifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
@@ -27,7 +27,7 @@ export const quoteLiteral = (text: string): string => `'${text.replace(/['\\]/g,
 export const mysqlNameValidator =
   (bytes: number) =>
   (name: string): string | undefined => {
-    if (name.endsWith(" ")) return "must not end with a space, because the server ignores it";
+    if (name.endsWith(" ")) return "must not end with a space, because the server ignores trailing spaces";
     if (name.startsWith("#mysql50#"))
       return 'must not start with "#mysql50#", because the server removes that prefix';
     return nameValidator(bytes)(name);

@@ -68,7 +68,7 @@ export const lockoutError = persistentErrorAt(
   "login_user",
   "database-lockout",
   "Step would lock itself out",
-  "This step logs in as the account that it changes, and would not be able to log in after the change. Set login_user to a different account.",
+  "This step modifies the account that Conn3x uses to connect to the database. Conn3x would not be able to log in after the change. Set login_user to a different account.",
 );
 
 /** The schema of the database connection settings, such as `login_host` and `login_user`. */

@@ -59,6 +59,6 @@ function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>
   const names = [...knownStrings([name]), ...knownStrings(aliases)];
   if (!names.some((one) => localhost.test(one)) || knownStrings(addresses).every(isLoopback)) return [];
   const detail =
-    "The name or one of the aliases refers to localhost, which may only resolve to addresses in 127.0.0.0/8 or to ::1. If the name comes from the facts of a host, set the hostname of that host first.";
+    "The name or one of the aliases refers to localhost, which may only resolve to addresses in 127.0.0.0/8 or to ::1. If you took the name from a host's facts, first change that host's hostname to something other than localhost.";
   return [errorAt("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
 }

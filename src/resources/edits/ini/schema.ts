@@ -56,7 +56,7 @@ export const iniSettings = {
     observed: true,
     oneOf: "value",
     description:
-      "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Conn3x rejects a line that is so long that the program reading the file would split it. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
+      "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Some programs split long lines when they read the file, so Conn3x limits the line length. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
     check: checkValue,
   }),
   values: stringList({
@@ -73,7 +73,7 @@ export const iniSettings = {
   separator: string({
     optional: true,
     description:
-      'The separator between the key and the value on a new line, such as `"="`, `" = "` or `": "`. Use `" "` for files like `login.defs`. For a key without a value, set both the separator and the value to an empty string. Defaults to `=` with the same spacing as the rest of the file.',
+      'The separator between the key and the value when Conn3x adds a line, such as `"="`, `" = "` or `": "`. Use `" "` for files like `login.defs`. For a key without a value, set both the separator and the value to an empty string. Defaults to `=` with the same spacing as the rest of the file.',
     check: (text) =>
       /^[ \t]*[=:]?[ \t]*$/.test(text)
         ? undefined

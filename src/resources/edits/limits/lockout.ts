@@ -45,12 +45,12 @@ export function findLockouts(
       const warn = (effect: string) =>
         lockoutWarning(
           type,
-          `This run logs in as ${user}, and ${effect}. Choose a domain that does not include that user.`,
+          `Conn3x logs in as ${user}, and ${effect}. Choose a domain that does not include that user.`,
         );
       if (item === "nonewprivs" && value === "1" && sudo)
-        return warn("nonewprivs prevents that user from using sudo");
+        return warn("the nonewprivs limit prevents that user from using sudo");
       return /^max(?:sys)?logins$/.test(item) && value === "0"
-        ? warn(`${item} blocks all logins by that user`)
+        ? warn(`the ${item} limit blocks all logins by that user`)
         : [];
     }),
   );

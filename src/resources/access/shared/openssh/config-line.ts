@@ -43,7 +43,9 @@ export function validateKeyword(name: string, show: Show): string | undefined {
 export function validateOptionValue(text: string): string | undefined {
   const values = splitOptionValues(text);
   if (values.length === 0) return "must not be empty";
-  return values.some(hasLineBreak) ? "must use only line feeds to separate lines" : undefined;
+  return values.some(hasLineBreak)
+    ? "must not contain line breaks other than newline (LF) characters"
+    : undefined;
 }
 
 /**
