@@ -186,7 +186,7 @@ function filterHosts(
   if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
     hosts.length === 0
-      ? "The configuration has no circuit with hosts and steps."
+      ? "The configuration does not contain a circuit that has both hosts and steps."
       : `No host matches the selection. Available hosts: ${all.join(", ")}.`;
   return {
     hosts: [],

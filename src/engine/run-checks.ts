@@ -27,7 +27,7 @@ export function checkForDeadlock(
     errorDiagnostic(
       "host-dependency-cycle",
       "Dependency cycle between hosts",
-      `${[...decided.hostSchedules.keys()].join(", ")} uses a rollout or order = "host", but a dependency outside the circuit requires one step to finish on all hosts before a later step starts. The cycle involves ${resources.join(", ")}. Remove that dependency, or remove the rollout or order setting.`,
+      `A rollout or order = "host" is set in circuit ${[...decided.hostSchedules.keys()].join(", ")}, but a dependency outside the circuit requires one step to finish on all hosts before a later step starts. The cycle involves ${resources.join(", ")}. Remove that dependency, or remove the rollout or order setting.`,
     ),
   );
 }

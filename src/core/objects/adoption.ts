@@ -52,7 +52,7 @@ export function assertAdoptable(kind: AnyStepKind, desired: PlainObject, found: 
     errorDiagnostic(
       "adoption-object-not-found",
       "Missing object to adopt",
-      `The plan adopts the existing ${kind.name} ${kind.id.of(desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
+      `Conn3x planned to adopt the existing ${kind.name} ${kind.id.of(desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
     ),
   );
 }

@@ -33,7 +33,7 @@ test("names the managed path that a purge would delete, and suggests a fix", () 
       severity: "error",
       summary: "Purge would delete a managed path",
       detail:
-        'On 10.0.0.1, conn3x_directory.x purges unmanaged files from /etc/d and would delete /etc/d/sub/f, which conn3x_file.x manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add "sub/f" to keep.',
+        'On 10.0.0.1, conn3x_directory.x purges unmanaged files from /etc/d and would delete /etc/d/sub/f, which conn3x_file.x manages. Paths that are managed by a module or a resource block are not excluded automatically. Add "sub/f" to keep.',
       address: "conn3x_directory.x",
       attribute: at("purge"),
     },

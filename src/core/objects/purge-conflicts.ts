@@ -152,7 +152,7 @@ function managedPathError(
   return errorDiagnostic(
     code,
     summary,
-    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} ${effect}, which ${describeInstance(lost.instance)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
+    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} ${effect}, which ${describeInstance(lost.instance)} manages. Paths that are managed by a module or a resource block are not excluded automatically. Add ${name} to ${setting}.`,
     { ...diagnosticLocation(directory.instance), attribute: at(by) },
   );
 }

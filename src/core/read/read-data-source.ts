@@ -22,7 +22,7 @@ export async function readData(
   try {
     if (isCheckoutUntrusted() && source.type !== factsData.type)
       throw untrustedFailure(
-        `The data source ${source.type} would run a command or read a file that the untrusted configuration specifies`,
+        `The data source ${source.type} would run a command or read a file specified by the untrusted configuration`,
       );
     const session = getSession(context, getSshBlock(config));
     const settings = plainObject(config);
@@ -36,7 +36,7 @@ export async function readData(
         errorDiagnostic(
           "host-read-failed",
           "Failed to read from the host",
-          `The object that this data source reads ${why}.`,
+          `The object requested by this data source ${why}.`,
         ),
       );
     }

@@ -130,7 +130,7 @@ const invalidPrivateDataWarning = ({ private: kept }: ReadRequest): Diagnostic |
 const unconfirmedChangeWarning = warningDiagnostic(
   "unconfirmed-change",
   "Host has an unconfirmed change",
-  "Another run has changed sshd or the firewall, and the host will roll that change back unless it is confirmed. Until then, Conn3x uses the stored state for these objects. To check them for drift, run plan again in a minute.",
+  "Another run has changed sshd or the firewall, and the host will roll that change back unless it is confirmed. While the change is pending, Conn3x uses the stored state instead of reading the affected objects. To check them for drift, run plan again in a minute.",
 );
 
 const withWarning = (response: ReadResponse, warning: Diagnostic | undefined): ReadResponse =>

@@ -43,11 +43,11 @@ export const restrictReads = (reader: FactReader): FactReader => ({
         : reader.read(session, kind, object, look);
     if (runsScript(kind))
       throw untrustedFailure(
-        `Planning ${kind.type} would make the host run a script or send a request that the untrusted configuration specifies`,
+        `Planning ${kind.type} would make the host run a script or send a request specified by the untrusted configuration`,
       );
     if (isRemoteServer(object.login_host))
       throw untrustedFailure(
-        "login_host would send the host's database credentials to a server that the untrusted configuration specifies",
+        "login_host would send the host's database credentials to a server specified by the untrusted configuration",
       );
     const { type, facts } = kind;
     return reader.read(session, interpretingKinds.includes(type) ? { type, facts } : kind, object, look);

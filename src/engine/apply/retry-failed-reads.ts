@@ -46,5 +46,5 @@ const lateDriftWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "drift-detected-at-apply",
     "Drift detected during apply",
-    `${name} has changed on the host. The plan did not show this drift because the object could not be read until after the apply. Apply again to revert the drift.`,
+    `${name} has changed on the host. The plan did not show this drift because the object was unreadable during planning and could only be read after the apply. Apply again to revert the drift.`,
   );

@@ -208,7 +208,9 @@ describe('order = "host"', () => {
       depends_on = [test_file.web__a]
     }`;
     expect(await engine.problems("", fleetOptions({ batch: "1" }, steps("one", between)))).toEqual([
-      expect.stringMatching(/^Dependency cycle between hosts: web uses a rollout.*test_file.between/),
+      expect.stringMatching(
+        /^Dependency cycle between hosts: A rollout or order = "host" is set in circuit web, .*test_file.between/,
+      ),
     ]);
     expect(
       summarizeActions(await engine.plan("", fleetOptions({ order: "host" }, steps("one", between)))),

@@ -133,7 +133,7 @@ describe("create_before_destroy", () => {
       keeps: "same_object",
     });
     expect(plan.diagnostics.map(({ detail }) => detail)).toEqual([
-      "test_file.a is being replaced, but the old and new instances manage the same object on the host. The object will be updated and will not be deleted afterwards.",
+      "test_file.a is being replaced, but the old and new instances manage the same object on the host. The object will be updated in place instead of being deleted.",
     ]);
     expect(await engine.apply(text, { replace: ["test_file.a"] })).toMatchObject({ replaced: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write h:/a"]);

@@ -49,7 +49,9 @@ test("#4335: warns when a limit excludes the host of a run_once step", async () 
 test("patrickjahns/ansible-role-promtail#112: warns when a run_once step is in a module that is disabled on the first host", async () => {
   const { problems } = await project(role("app", 'when = host.name != "a"'), migrate).apply("one");
   expect(problems).toEqual([
-    expect.stringContaining("on a, where its condition is false: The condition is true on b"),
+    expect.stringContaining(
+      "on a, where its condition is false: The step will not run on any host, even though its condition is true on b",
+    ),
   ]);
 });
 

@@ -65,7 +65,7 @@ export function runOnceWarnings(
     if (other === undefined) return [];
     return warning(
       "where its condition is false",
-      `The condition is true on ${other}, but the step will not run on any host. To run it there, replace run_once with when = host.name == "${other}".`,
+      `The step will not run on any host, even though its condition is true on ${other}. To run it on that host, replace run_once with when = host.name == "${other}".`,
     );
   });
 }

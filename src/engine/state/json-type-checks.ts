@@ -19,7 +19,7 @@ export const corruptStateError = (reason: string): StateError =>
   new StateError(
     "state-corrupt",
     "State file is corrupt",
-    `${reason} Restore it from the .backup file in the same directory or from your own backup.`,
+    `${reason} Restore the state file from the .backup file in the same directory or from your own backup.`,
   );
 
 export function expect(scanner: JsonScanner, kind: JsonKind, description: string): void {

@@ -131,7 +131,7 @@ describe("the HTTP backend", () => {
       response.writeHead(503, { "retry-after": "3600" }).end();
     });
     expect(await readErrorDetail(backend)).toMatch(
-      /status 503\. The server is temporarily unavailable\. Retry after 3600 s/,
+      /status 503\. The server is temporarily unavailable\. Wait 3600 s, then run the command again/,
     );
     expect(requests).toBe(1);
   });

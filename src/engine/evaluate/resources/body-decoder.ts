@@ -266,7 +266,9 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
 function nameHint(name: string, names: readonly string[]): string {
   const near = findClosestName(name, names);
   if (near !== undefined) return suggestName(near);
-  return names.length === 0 ? "It is not expected here. Remove it." : `Valid names: ${names.join(", ")}.`;
+  return names.length === 0
+    ? "This name is not valid in this block. Remove it."
+    : `Valid names: ${names.join(", ")}.`;
 }
 
 const duplicateBlockError = ({ type, header }: Block): Diagnostic =>

@@ -61,7 +61,7 @@ function readTrigger(expression: Expression, addresses: ReadonlySet<string>): Re
   const { key, steps } = splitInstanceKey(rest);
   const path = literalSteps(steps);
   return path === undefined
-    ? "An index into an attribute of an instance must be a literal value."
+    ? "An index that follows an attribute name must be a literal number or string."
     : { resource, key, path, expression };
 }
 

@@ -180,7 +180,7 @@ export function checkPlanWithinSelection(
     errorDiagnostic(
       "selection-too-broad",
       "External engine would exceed the selection",
-      `The external engine also includes the ${relation} of the selected instances on every host: ${shown.join(", ")}${others}. ${
+      `OpenTofu or Terraform would also include the ${relation} of the selected instances, on every host: ${shown.join(", ")}${others}. ${
         plan.mode === "destroy"
           ? "To destroy only some hosts or steps, remove them from the configuration and apply, or run without -engine."
           : "Add these instances to the selection, apply them first, or run without -engine."
@@ -198,7 +198,7 @@ function unselectedStepsError(unselected: readonly PlannedChange[], names: RunFi
   const advice =
     selectsIndividualSteps(names) && names.withEarlier !== true
       ? "Add -with-earlier to include these steps"
-      : "Apply these steps first, exclude the later steps as well";
+      : "You can apply these steps first, exclude the steps that follow them";
   return errorDiagnostic(
     "selection-too-broad",
     "External engine would exceed the selection",

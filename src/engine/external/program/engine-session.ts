@@ -79,7 +79,7 @@ export interface EngineSessionSetup {
 const ignoredEncryptionError = errorDiagnostic(
   "unsupported-state-encryption",
   "Unsupported state encryption",
-  "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
+  "The configuration contains an encryption block, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
 );
 
 /** Returns an error if the configuration may require encryption that Terraform would ignore. */

@@ -64,6 +64,6 @@ test("removes the second full stop from a template error and points to earlier l
   const shown = (text: string) => normaliseEngineMessage("Error in function call", `${call} ${text}`).detail;
   expect(shown("Invalid expression; Expected an expression..")).toMatch(/an expression\.$/);
   expect(shown('Extra characters after interpolation expression; use "$${" instead of just "${"..')).toMatch(
-    /just "\$\{"\. The "\$\{" that is not closed may be on an earlier line of the template\.$/,
+    /just "\$\{"\. Check for an unclosed "\$\{", which may be on an earlier line of the template\.$/,
   );
 });

@@ -26,7 +26,7 @@ const disableLockingAdvice =
  * configured dependencies, so the old and new order together form a cycle.
  */
 const reorderedAdvice =
-  "This cycle occurs when steps or handlers are reordered, for example with depends_on = [handler.NAME], and replaced in the same run. To resolve it, apply once with -refresh=false.";
+  "This cycle occurs when a single run both replaces steps or handlers and changes their order (for example, after you add depends_on = [handler.NAME]). To resolve it, apply once with -refresh=false.";
 
 /**
  * Corrects an engine's error about a failed function call. If the function is `templatefile`, the message ends with two
@@ -36,7 +36,7 @@ function clarifyFunctionError(detail: string): string {
   if (!detail.startsWith("Call to function ")) return detail;
   const text = detail.replace(/(?<!\.)\.\.$/, ".");
   return text.includes("Extra characters after interpolation expression")
-    ? `${text} The "\${" that is not closed may be on an earlier line of the template.`
+    ? `${text} Check for an unclosed "\${", which may be on an earlier line of the template.`
     : text;
 }
 

@@ -38,7 +38,7 @@ export async function rescueState(
       return errorDiagnostic(
         "state-saved-to-fallback-file",
         "State saved to a fallback file",
-        `The changes of this run are recorded only in ${path}. Before you run any other command, free up disk space and run "conn3x state push ${path}" with the same -engine option. If a partially written state file was left behind, replace it with this file instead. Then delete the fallback file, because it may contain secrets.`,
+        `The changes of this run are recorded only in ${path}. Before you run any other command, free up disk space and run "conn3x state push ${path}" with the same -engine option. If a partially written state file was left behind, overwrite it with the fallback file instead of pushing. Then delete the fallback file, because it may contain secrets.`,
       );
     } catch {
       // Try the next directory, which may have free space.

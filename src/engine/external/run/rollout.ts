@@ -191,7 +191,7 @@ export function checkAgainstApprovedPlan(
       return errorDiagnostic(
         "rollout-blocked-by-failure",
         "Rollout blocked by an earlier failure",
-        `${displayName(change)} failed in an earlier batch, and the next batch would retry it because it depends on it. Fix the failure, then apply again.`,
+        `${displayName(change)} failed in an earlier batch, and the next batch depends on it, so continuing would retry the failed change. Fix the failure, then apply again.`,
         instanceLocation(change),
       );
     if (actions.get(address) === decision.action) continue;

@@ -48,7 +48,7 @@ const retainedDirectoryWarning = ({ address, retainedBy }: RetainedObject): Diag
   warningDiagnostic(
     "directory-not-deleted",
     "Directory will not be deleted",
-    `The directory of ${displayNameFromAddress(address)} stays on the host with all of its contents, because ${displayNameFromAddress(retainedBy)} manages a path in it. To delete the directory, remove both steps in the same run.`,
+    `The directory managed by ${displayNameFromAddress(address)} stays on the host with all of its contents, because ${displayNameFromAddress(retainedBy)} manages a path in it. To delete the directory, remove both steps in the same run.`,
     locationFromAddress(address),
   );
 
@@ -79,7 +79,7 @@ function retainedObjectWarning({ address, retainedBy }: RetainedObject): Diagnos
   const rename = detectRename({ address, retainedBy });
   const detail =
     address === retainedBy
-      ? `${displayNameFromAddress(address)} is being replaced, but the old and new instances manage the same object on the host. The object will be updated and will not be deleted afterwards.`
+      ? `${displayNameFromAddress(address)} is being replaced, but the old and new instances manage the same object on the host. The object will be updated in place instead of being deleted.`
       : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(retainedBy)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
   return warningDiagnostic(
     "object-not-deleted",

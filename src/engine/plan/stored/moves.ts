@@ -306,7 +306,7 @@ function moveMismatchError(
 ): Diagnostic {
   if (from.resource === undefined || to.resource === undefined) {
     const detail =
-      "One address refers to a module and the other to a resource. Both addresses must refer to modules, to resources or to resource instances.";
+      "One address refers to a module and the other to a resource. The two addresses must be of the same kind: two modules, two resources or two resource instances.";
     return errorDiagnostic("move-kind-mismatch", "Cannot move between a module and a resource", detail, {
       range,
     });

@@ -176,7 +176,7 @@ export const checkMissingHosts = (
       errorDiagnostic(
         "circuit-hosts-missing",
         `Missing hosts in circuit "${name}"`,
-        "The circuit no longer sets hosts, but the state still contains its objects, which would all be destroyed. Restore the hosts argument, or set hosts = {} if you intend to destroy them.",
+        "The circuit no longer has a hosts argument, but the state still contains the circuit's objects, which would all be destroyed. Restore the hosts argument, or set hosts = {} if you intend to destroy them.",
         { range },
       ),
     );

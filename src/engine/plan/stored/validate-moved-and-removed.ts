@@ -56,12 +56,12 @@ const withAddress = (instance: PlannedInstance) => ({
 const movedMessage = {
   code: "moved-object-still-declared",
   summary: "Moved object is still in the configuration",
-  meaning: "the moved block declares that it has a new address",
+  meaning: "this moved block gives it a new address",
 };
 const removedMessage = {
   code: "removed-object-still-declared",
   summary: "Removed object is still in the configuration",
-  meaning: "the removed block declares that it was removed",
+  meaning: "this removed block marks it as removed",
 };
 
 function stillDeclaredError(

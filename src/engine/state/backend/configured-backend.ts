@@ -119,7 +119,7 @@ function checkStatePath(path: string, access: FileAccessMode): Diagnostic | unde
     checkConfiguredPath(path, access);
     return undefined;
   } catch (error) {
-    const detail = `${path}: ${systemErrorText(error)}. If this is your state, pass its real path with -state=PATH.`;
+    const detail = `${path}: ${systemErrorText(error)}. If you trust this state file, pass its resolved path with -state=PATH.`;
     return errorDiagnostic("untrusted-state-path", "Unsafe state path", detail);
   }
 }
@@ -137,7 +137,7 @@ const untrustedStateError = (path: string): Diagnostic =>
   errorDiagnostic(
     "untrusted-state-in-checkout",
     "State in the checkout not allowed with -untrusted",
-    `${path} or its journal may have been committed by the checkout's author. ${trustedCopyAdvice}`,
+    `${path} or its journal may have been committed by the checkout's author, so it cannot be trusted. ${trustedCopyAdvice}`,
   );
 
 /** Whether a backend has never been initialised (`new`) or its settings have changed since `init` (`other`). */

@@ -176,13 +176,13 @@ function httpStatusError(
   const explainStatus = (): string => {
     if (status === 401)
       return 'The credentials are missing or invalid. Check "username" and "password", or "headers"';
-    if (status === 403) return "The credentials do not permit this request";
+    if (status === 403) return "The configured credentials are not authorized to make this request";
     if (status === 409 || status === 423) return "The state is locked by another process";
     if (status >= 300 && status < 400)
       return `The server redirects to ${redirectTarget(headers.location, address)}, but Conn3x only writes to the configured server. If the new address is correct, set it in the backend configuration`;
     const pause = parseRetryAfter({ headers });
     if (pause !== undefined && (status === 429 || status >= 500))
-      return `The server is temporarily unavailable. Retry after ${pause} s`;
+      return `The server is temporarily unavailable. Wait ${pause} s, then run the command again`;
     if (status >= 500) return "The server reported an internal error";
     if (status === 404 || status === 405)
       return "The server does not support this request. Check the configured address and HTTP method";

@@ -196,7 +196,7 @@ describe("unexpected responses", () => {
     ["a login page", { status: 200, body: "<!doctype html><p>Log in" }, /returned a web page/],
     ["a body that is not JSON", { status: 200, body: "hello" }, /does not contain a JSON object/],
     ["status 401", { status: 401 }, /status 401\. The credentials are missing or invalid/],
-    ["status 403", { status: 403 }, /status 403\. The credentials do not permit/],
+    ["status 403", { status: 403 }, /status 403\. The configured credentials are not authorized/],
     [
       "status 500",
       { status: 500, body: "secret trace" },

@@ -41,7 +41,7 @@ const pluginSetting =
 const secretSetting =
   (setting: string): ConnectionVariableConverter =>
   () =>
-    `is a secret that would appear in plans if it were read from the inventory. Set ${setting} in the circuit's ssh block instead`;
+    `is a secret, and reading it from the inventory would expose it in plans. Set ${setting} in the circuit's ssh block instead`;
 
 const ignoreOption: ConnectionVariableConverter = () => ({});
 const hostKeyChecking = booleanSetting("host_key_checking", "strict", "off");
