@@ -28,7 +28,8 @@ function checkLimit(item: string, value: string, show: Show): string | undefined
     return /^(-?1?\d|-20)$/.test(value)
       ? undefined
       : `must use values from -20 to 19 for scheduling priorities${found}`;
-  if (item === "nonewprivs") return /^[01]$/.test(value) ? undefined : `must use 0 or 1 for a flag${found}`;
+  if (item === "nonewprivs")
+    return /^[01]$/.test(value) ? undefined : `must set the nonewprivs item to 0 or 1${found}`;
   return /^(\d+|-1|unlimited|infinity)$/.test(value)
     ? undefined
     : `must have values that are either "unlimited" or whole numbers without a unit${found}`;

@@ -75,9 +75,16 @@ export const replaceKind = defineStep({
       pending({ found: { pending } }) {
         if (pending === 0 || pending === null) return [];
         if (pending === 1)
-          return [{ text: "The file has 1 match of the pattern.", remedy: "It will be replaced." }];
+          return [
+            { text: "The file contains 1 match for the regular expression.", remedy: "It will be replaced." },
+          ];
         const count = typeof pending === "number" ? `${pending} ` : "";
-        return [{ text: `The file has ${count}matches of the pattern.`, remedy: "They will be replaced." }];
+        return [
+          {
+            text: `The file contains ${count}matches for the regular expression.`,
+            remedy: "They will be replaced.",
+          },
+        ];
       },
     },
     onFailure: (request) =>

@@ -130,7 +130,7 @@ function removeValue(parse: DocumentParser, text: string, key: KeyPath): string 
   const document = parse(text);
   if (!Array.isArray(getValueAt(document.value, key.slice(0, -1)))) return document.remove(key);
   throw new EditError(
-    "has a list element at this key. Removing it would shift the next element into its position, so set the whole list instead",
+    'contains a list element at the position that "key" specifies. Removing that element would shift the next one to the same index, so set the whole list instead',
   );
 }
 
@@ -149,7 +149,7 @@ function applyVerifiedEdit(
   )
     return result;
   throw new EditError(
-    "cannot be edited at this key because the edit would also change other keys, which may refer to this one. Manage the file with a file step instead",
+    "cannot be edited at this key because the edit would also change other keys that may reference it. Manage the file with a file step instead",
   );
 }
 

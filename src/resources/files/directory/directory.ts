@@ -218,7 +218,7 @@ function describeNonDirectory(facts: DirectoryFacts): string {
   if (facts.kind !== "dangling") return "not a directory";
   return facts.followed
     ? "a dangling symbolic link"
-    : "a symbolic link, which is not followed without follow = true";
+    : "a symbolic link, which is not followed unless you set follow = true";
 }
 
 function applyDirectory({
@@ -294,5 +294,5 @@ const describeDiffering = (names: readonly string[] | string | null | undefined)
   describeEach(
     names,
     (name) => `The owner, group or mode of ${name} differs.`,
-    "The owner, group or mode of some entries differs.",
+    "Some entries in the directory do not have the configured owner, group or mode.",
   ).map(({ text }) => (text.endsWith(".") ? { text, remedy: "It will be reset." } : { text }));

@@ -42,13 +42,13 @@ export const directorySettings = {
     optional: true,
     observed: true,
     description:
-      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups. It also skips the contents of a subdirectory whose own step sets `recurse`. For security, the step fails if a user may have moved a file that they cannot read into the directory. Defaults to `false`.",
+      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups. It also skips the contents of a subdirectory whose own step sets `recurse`. To prevent users from gaining access to protected files, the step fails if it finds a file that a user could have moved into the directory without having permission to read it. Defaults to `false`.",
   }),
   purge: bool({
     default: false,
     optional: true,
     description:
-      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps manage on this host are also preserved if those steps are defined in the same configuration directory. So are their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
+      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps manage on this host, and the backups of those paths, are also preserved if the steps are defined in the same configuration directory. To preserve other entries, add them to `keep`. Defaults to `false`.",
   }),
   keep: stringList({
     optional: true,
@@ -67,7 +67,7 @@ export const directorySettings = {
     computed: true,
     hostEffect: false,
     description:
-      "Lists which of `owner`, `group` and `mode` are configured, and are therefore applied to the directory's contents by `recurse`.",
+      "The names of the settings that `recurse` applies to the directory's contents. The list includes `owner`, `group` and `mode` if they are set.",
   }),
   differing: stringList({
     computed: true,

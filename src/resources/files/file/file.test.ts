@@ -336,7 +336,7 @@ describe("path with a trailing slash", () => {
   test("rejects the path for a file", () => {
     const check = fileKind.schema.attributes.path!.check!;
     expect(check("/etc/x/", (words) => words)).toBe(
-      'must not end with "/", as "/etc/x/" does, because a trailing slash denotes a directory',
+      'must not end with "/", because a trailing slash denotes a directory (got "/etc/x/")',
     );
     expect(check("/etc/x", (words) => words)).toBeUndefined();
   });

@@ -71,7 +71,7 @@ export const fragmentsKind = defineStep({
       assembled: ({ found }) =>
         found.assembled === true || found.assembled === null
           ? []
-          : [{ text: "The file differs from its parts.", remedy: "It will be assembled again." }],
+          : [{ text: "The file does not match the assembled fragments.", remedy: "It will be rebuilt." }],
     },
     exactNames: ({ facts: { file }, settings }) =>
       file === undefined ? {} : exactPrincipals(file, settings),

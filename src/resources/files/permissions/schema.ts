@@ -23,7 +23,7 @@ function checkMode(mode: string, show: Show): string | undefined {
     return `must be an octal mode such as "0640", or a symbolic mode in which each clause starts with u, g, o or a, such as "a+x,go-w"${show(`, not "${mode}"`)}`;
   return isIdempotent(change)
     ? ambiguousModeProblem(mode, show)
-    : "must give the same result when it is applied twice";
+    : "must be idempotent, but applying this mode a second time could change the permissions again";
 }
 
 export type PermissionsSettings = typeof permissionsSettings;

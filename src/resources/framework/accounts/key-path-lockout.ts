@@ -35,7 +35,10 @@ export function findKeyPathLockout(
   const path = normalizeSlashes(planned.path);
   if (!["", "/.ssh", "/.ssh/authorized_keys"].some((end) => path === conventionalHome(user) + end)) return [];
   const warn = (attribute: string, problem: string) => [
-    lockoutWarning(attribute, `This run logs in as ${user}. After this step, ${problem}.`),
+    lockoutWarning(
+      attribute,
+      `Conn3x connects to this host as ${user}. After this step is applied, ${problem}.`,
+    ),
   ];
   const configuredOwner = definiteValue(planned.owner);
   const owner =

@@ -61,7 +61,7 @@ export function takeOwnerAliases<F extends PathFacts>(
   const first = stdout.indexOf("\n");
   const second = stdout.indexOf("\n", first + 1);
   if (first < 0 || second < 0)
-    throw new ResponseError("could not be read: the response about owners is incomplete");
+    throw new ResponseError("could not be read: the host returned incomplete owner and group names");
   const [owner, group] = [stdout.toString("utf8", 0, first), stdout.toString("utf8", first + 1, second)];
   return {
     facts: { ...facts, ...(owner === "" ? {} : { owner }), ...(group === "" ? {} : { group }) },

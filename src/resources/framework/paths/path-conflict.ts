@@ -15,7 +15,7 @@ export const pathConflictWarning = (problem: string): Diagnostic =>
   warningDiagnostic(
     "path-type-conflict",
     "Path is occupied by another object",
-    `On the host, ${problem}. Conn3x does not replace it, so the apply will fail unless it is removed first. Remove it or choose another path.`,
+    `On the host, ${problem}. Conn3x does not replace the existing object, so the apply will fail unless that object is removed first. Remove it or choose another path.`,
     { attribute: at("path") },
   );
 

@@ -153,7 +153,7 @@ export function parsePaths(
 ): readonly ReadResult<PathFacts | DanglingLink>[] {
   const { found, rest } = takePaths(stdout, subjects, hash);
   if (rest.length > 0)
-    throw new ResponseError("could not be read: the response about paths has unexpected extra lines");
+    throw new ResponseError("could not be read: the host returned unexpected lines after the file metadata");
   return found;
 }
 
@@ -177,7 +177,7 @@ export function takePaths(
   let position = 0;
   const next = () => {
     const end = stdout.indexOf("\n", position);
-    if (end < 0) throw new ResponseError("could not be read: the response about paths is incomplete");
+    if (end < 0) throw new ResponseError("could not be read: the host returned incomplete file metadata");
     const line = stdout.toString("utf8", position, end);
     position = end + 1;
     return line;
@@ -258,9 +258,7 @@ function toPathResult(
   if (kind === "x") return { state: "present", facts: { kind: "dangling", link: true } };
   if (kind === "u") return unreadable("is in a directory that the user cannot access", "search-denied");
   if (facts === undefined)
-    throw new ResponseError(
-      `could not be read: the response about paths has the unknown file type "${kind}"`,
-    );
+    throw new ResponseError(`could not be read: the host reported the unknown file type "${kind}"`);
   return { state: "present", facts: sha256 === undefined ? facts : { ...facts, sha256 } };
 }
 

@@ -33,7 +33,7 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
       // A path with a trailing slash can only refer to a directory.
       const { fileType } = occupies(() => undefined) ?? {};
       if (path.length > 1 && path.endsWith("/") && fileType === "file")
-        return `must not end with "/"${show(`, as "${path}" does`)}, because a trailing slash denotes a directory`;
+        return `must not end with "/", because a trailing slash denotes a directory${show(` (got "${path}")`)}`;
       return path === "/" ? 'must not be the root directory "/"' : undefined;
     },
   });
@@ -76,7 +76,7 @@ export const realPathId = {
  */
 export function ambiguousModeProblem(mode: string, show: Show): string | undefined {
   if (!isAmbiguousMode(mode)) return undefined;
-  const readings = `: "0${mode}" for these digits, or "${formatMode(Number(mode))}" if ${mode} is the decimal value of an octal number`;
+  const readings = `: "0${mode}" if ${mode} is already octal, or "${formatMode(Number(mode))}" if ${mode} is decimal`;
   return `is ambiguous, because it may be a number that was converted to a string. Write it in quotes with a leading zero${show(readings)}`;
 }
 

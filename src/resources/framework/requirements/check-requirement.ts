@@ -84,10 +84,10 @@ const numericIdWarning = (
   ...warningDiagnostic(
     "numeric-id-has-name",
     `Numeric ${type} ID has a name`,
-    `On this host, ${type} ID ${name} belongs to ${quoted(suggestedName)}, but on other hosts it may belong to a different ${type}. If you mean that ${type}, set ${attribute} = ${quoted(suggestedName)}.`,
+    `On this host, ${type} ID ${name} belongs to ${quoted(suggestedName)}, but on other hosts it may belong to a different ${type}. To select the same ${type} on every host, set ${attribute} = ${quoted(suggestedName)}.`,
     { attribute: at(attribute) },
   ),
-  withoutValues: `On this host, the ID in ${attribute} belongs to a named ${type}, but on other hosts it may belong to a different ${type}. If you mean that ${type}, use its name.`,
+  withoutValues: `On this host, the ID in ${attribute} belongs to a named ${type}, but on other hosts it may belong to a different ${type}. To select the same ${type} on every host, use its name instead of the ID.`,
 });
 
 /** Formats a number of bytes with a binary unit, such as `1.5 GiB`. */

@@ -48,7 +48,7 @@ function parseRequirements(
   const [users, groups, paths] = [of("user"), of("group"), of("space")];
   const named = [...users, ...groups];
   if (responseLines.length < named.length)
-    throw new ResponseError("could not be read: the response about users and groups is incomplete");
+    throw new ResponseError("could not be read: the host returned incomplete user and group information");
   // The first line of the df(1) output is a header.
   const spaces = responseLines.slice(named.length + 1);
   const found = new Map<RequirementQueryKey, ReadResult<RequirementFacts>>();

@@ -31,7 +31,7 @@ export const createSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to create the file and its parent directories if the file is missing. A file created this way is deleted with the step if it has no other content. Defaults to `false`, which makes a missing file an error.",
+      "Whether to create the file and its parent directories if the file is missing. When the step is removed, a file created this way is deleted unless it has other content. Defaults to `false`, which makes a missing file an error.",
   }),
   create_mode: newFileSetting(
     fileMode("0644"),
@@ -92,6 +92,6 @@ export function checkLineLength(
   if (typeof path !== "string" || state === "absent") return [];
   const reader = readers.find(({ files }) => files.test(normalizeSlashes(path)));
   if (reader === undefined || Buffer.byteLength(line) <= reader.maxBytes) return [];
-  const detail = `${reader.name} read the rest of a long line in this file as another setting. Shorten the line to at most ${reader.maxBytes} bytes.`;
+  const detail = `${reader.name} would split this line because of its length, and would parse the remainder as a separate setting. Shorten the line to at most ${reader.maxBytes} bytes.`;
   return [errorAt(attribute, "line-too-long", "Line is too long", detail)];
 }

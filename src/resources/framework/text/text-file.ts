@@ -69,7 +69,7 @@ function classify(found: ReadResult<ContentFacts>): ReadResult<TextFile> {
   if (facts.kind === "dangling")
     return facts.followed
       ? missing
-      : unreadable("is a symbolic link, which is followed only with follow = true");
+      : unreadable("is a symbolic link, which is only followed if you set follow = true");
   if (facts.kind !== "file") return unreadable("is not a regular file");
   const { content, ...file } = facts;
   if (content !== undefined) return { state: "present", facts: { content, file } };

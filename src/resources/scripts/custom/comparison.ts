@@ -139,7 +139,7 @@ export function checkComparison<N extends string>(
             "ignore",
             "comparison-paths-require-json",
             "Ignored paths require a JSON comparison",
-            'ignore lists paths in a JSON document, but compare is "text". Set compare = "json", or remove ignore.',
+            'The setting "ignore" only applies to JSON comparisons, but "compare" is set to "text". Set compare = "json", or remove "ignore".',
           ),
         ];
   }

@@ -99,7 +99,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
         "create",
         "missing-argument",
         "Missing script",
-        "Set create, update or both. Conn3x needs one of these scripts to bring the object into the desired state.",
+        'Set "create", "update" or both. Conn3x needs one of these scripts to bring the object into the desired state.',
       ),
     ];
   if (config.on_remove === "delete" && config.delete === null)
@@ -108,12 +108,12 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
         "on_remove",
         "missing-argument",
         "Missing script",
-        'on_remove = "delete" requires a script that deletes the object. Set delete, or remove on_remove.',
+        'on_remove = "delete" requires a script that deletes the object. Add a "delete" script, or remove "on_remove".',
       ),
     ];
   if (typeof config.secret_want === "string" && config.compare === "json_subset") {
     const detail =
-      'A subset comparison cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and list the other keys in ignore.';
+      'A subset comparison cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and add the keys that should not be compared to "ignore".';
     return [errorAt("compare", "partial-secret-comparison", "Unsupported comparison for a secret", detail)];
   }
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");
@@ -209,7 +209,7 @@ function explainMismatch(
   show: Show,
 ): string {
   const rule =
-    "After create or update has run, the read script must exit with status 0 and print the desired state.";
+    "After the create or update script has run, the read script must exit with status 0 and print the desired state.";
   if (after.state !== "present" || after.facts === null || settings.want === null) return rule;
   const printed = observe(after.facts, settings).want ?? settings.want;
   return `${rule}${show(` It printed ${quoted(printed.slice(0, 500))}.`)}`;

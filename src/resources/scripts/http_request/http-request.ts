@@ -157,7 +157,7 @@ function explainMismatch(
   show: Show,
 ): string {
   if (after.state !== "present" || after.facts === null)
-    return "Check that a GET request to url returns the object.";
+    return "Check that a GET request to the configured URL returns the object.";
   const returned = quoted(observedBody(after.facts, settings).slice(0, 500));
   return `If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.${show(` The server returned ${returned}.`)}`;
 }

@@ -91,7 +91,7 @@ export const httpRequestSettings = {
   unix_socket: string({
     optional: true,
     description:
-      "The path of a Unix socket on the host. If set, requests are sent to this socket instead of the address in the URL. The socket may belong to a service account. Conn3x rejects the path if an arbitrary user could create or redirect it, as with a user's socket in `/tmp`.",
+      "The path of a Unix socket on the host. If set, requests are sent to this socket instead of the address in the URL. The socket may belong to a service account. Conn3x rejects the path if an arbitrary user could create or redirect it. For example, it rejects a socket in `/tmp` that belongs to a regular user.",
     check: checkAbsolutePath,
   }),
   ca_file: string({

@@ -33,7 +33,7 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
   const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));
   if (wrong < 0) return undefined;
   const { name, min, max } = fields[wrong]!;
-  return `must have a valid ${name} field (values, ascending ranges or steps from ${min} to ${max})${show(`, not "${words[wrong]}"`)}`;
+  return `must have a valid ${name} field (values from ${min} to ${max}, ascending ranges, or step values)${show(`, not "${words[wrong]}"`)}`;
 }
 
 function isRange(text: string, { min, max, names = [] }: CronScheduleField): boolean {

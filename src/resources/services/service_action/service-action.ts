@@ -41,7 +41,7 @@ const actionSettings = {
     required: true,
     hostEffect: false,
     description:
-      "The action to perform: `restart` or `reload`. The handler fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the running service behind it. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
+      "The action to perform: `restart` or `reload`. The handler fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
   triggers: actionTriggers,
 };

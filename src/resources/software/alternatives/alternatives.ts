@@ -94,7 +94,7 @@ function checkCandidate({
         "name",
         "unknown-alternatives-group",
         "Unknown alternatives group",
-        `The host has no alternatives group named "${name}".${didYouMean(name, names)} To create the group, set link.`,
+        `The host has no alternatives group named "${name}".${didYouMean(name, names)} To create the group, set "link".`,
       ),
     ];
   if (typeof path !== "string" || group.candidates.has(path)) return [];
@@ -104,7 +104,7 @@ function checkCandidate({
       "path",
       "unknown-alternative",
       "Unknown alternative",
-      `${path} is not a registered alternative for ${name}. The registered alternatives are ${known}. To register it, set link = "${group.link}".`,
+      `${path} is not a registered alternative for ${name}. The registered alternatives are ${known}. To register the program, set link = "${group.link}".`,
     ),
   ];
 }

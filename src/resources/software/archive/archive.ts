@@ -73,7 +73,7 @@ export const archiveKind = defineStep({
           text:
             found.fingerprint === "incomplete"
               ? "The last extraction was interrupted."
-              : "The directory was extracted from a different archive, or with different settings.",
+              : "The files in the directory were extracted from a different archive or with different settings.",
         },
       ],
       differing: ({ found }) =>
@@ -105,7 +105,7 @@ function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): P
         "url",
         "missing-argument",
         "Missing archive source",
-        "The step does not specify which archive to extract. Set one of url, source or host_source.",
+        'The step does not specify which archive to extract. Set one of "url", "source" or "host_source".',
       ),
     ];
   if (definiteValue(config.checksum_url) !== undefined && !isSet("url"))
@@ -114,7 +114,7 @@ function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): P
         "checksum_url",
         "checksum-requires-url",
         "Checksum setting requires a URL",
-        "The setting checksum_url can only be used together with url. To verify source or host_source, set checksum instead.",
+        'The setting "checksum_url" can only be used together with "url". To verify an archive from "source" or "host_source", set "checksum" instead.',
       ),
     ];
   if (definiteValue(config.path)?.includes("\n"))
