@@ -3,7 +3,7 @@
  * When users run OpenTofu or Terraform directly, the provider cannot preserve the entry, because it is not called for
  * unchanged resources during the apply.
  */
-import { memberNames, type ObjectChange } from "../src/core/index.ts";
+import { memberNames, type PlannedObjectChange } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 import { getPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
@@ -14,7 +14,7 @@ import type { Value } from "../src/values/value.ts";
  * such as an authorized key, that an unchanged instance declares. The warning is attached to the instance that is
  * planned second.
  */
-export function createMemberCheck(): (change: ObjectChange) => readonly Diagnostic[] {
+export function createMemberCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
   const [kept, dropped] = [new Set<string>(), new Set<string>()];
   return ({ type, decision, before, after }) => {
     const declared = membersOnHost(type, after);

@@ -9,7 +9,7 @@ import type { LogWriter } from "./log.ts";
 import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
-import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
+import { type AnyRpcHandler, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
 /** The options for serving the plugin protocol on one connection. */
@@ -82,9 +82,9 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
  */
 function addProviderService(
   server: Server,
-  respond: (call: AnyRpc, request: Buffer) => Promise<Buffer>,
+  respond: (call: AnyRpcHandler, request: Buffer) => Promise<Buffer>,
 ): void {
-  const calls: readonly AnyRpc[] = Object.values({ ...providerCalls, ...resourceCalls });
+  const calls: readonly AnyRpcHandler[] = Object.values({ ...providerCalls, ...resourceCalls });
   for (const call of calls) {
     server.addService(
       { [call.name]: defineRawMethod("tfplugin6.Provider", call.name) },

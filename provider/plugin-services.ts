@@ -54,7 +54,7 @@ export function defineRawMethod(
 }
 
 /** A handle for the go-plugin services of one connection. */
-export interface PluginServices {
+export interface GoPluginGrpcServices {
   /** Ends the long-lived gRPC streams so that the connection can close. */
   endStreams(): void;
 }
@@ -64,7 +64,7 @@ export interface PluginServices {
  *
  * @param shutdown called after the server has responded to the client's shutdown request
  */
-export function addPluginServices(server: Server, shutdown: () => void): PluginServices {
+export function addPluginServices(server: Server, shutdown: () => void): GoPluginGrpcServices {
   const openStreams = new Set<{ end(): void }>();
   const keepOpen = (
     stream: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>,

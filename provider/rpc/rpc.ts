@@ -11,7 +11,7 @@ import {
   formatStackTrace,
   internalErrorDiagnostic,
 } from "../../src/diagnostics/internal-error.ts";
-import { createMethod, type GrpcMethod, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
+import { createMethod, type GrpcMethod, type GrpcMethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
 import type { LogWriter } from "../log.ts";
@@ -37,12 +37,12 @@ export interface RpcHandler<Request extends DescMessage, Response extends DescMe
 
 /** Declares an RPC. Its request and response types are inferred from the generated method descriptor. */
 export const rpc = <Request extends DescMessage, Response extends DescMessage>(
-  method: MethodSchema<Request, Response>,
+  method: GrpcMethodSchema<Request, Response>,
   handler: NoInfer<RpcHandler<Request, Response>>,
 ): GrpcMethod<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
 
 /** An RPC with any request and response type. */
-export type AnyRpc = GrpcMethod<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
+export type AnyRpcHandler = GrpcMethod<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
 
 /** Builds a response that contains only diagnostics. */
 export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
@@ -54,7 +54,7 @@ export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
  * diagnostic, because OpenTofu reports a failed call only as "the plugin did not respond".
  */
 export async function handleRpc(
-  call: AnyRpc,
+  call: AnyRpcHandler,
   request: Uint8Array,
   open: () => Promise<RpcContext>,
   { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorGuard },

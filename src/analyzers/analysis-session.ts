@@ -7,7 +7,7 @@ import type { ResourceChange, RuleDescription } from "./analyzer.ts";
 import type { SelectedAnalyzer } from "./analyzer-selection.ts";
 import { removeWeakeningSettings, warnAboutIgnoredOverrides, withDefaultSettingsRun } from "./enforcement.ts";
 import { type ActiveRule, createFailedAnalysis, type Finding, type PlanAnalysisResult } from "./finding.ts";
-import type { AnalyzablePlan, AnalyzerInput } from "./input/analyzer-input.ts";
+import type { AnalyzablePlan, AnalyzerInputBuilder } from "./input/analyzer-input.ts";
 import { AnalyzerError, type LoadedAnalyzer, type RuleViolation } from "./loaded-analyzer.ts";
 import { checkViolations } from "./loaders/validation.ts";
 import { createRequestQueue } from "./request-queue.ts";
@@ -23,7 +23,10 @@ export interface AnalysisSession {
   finish(deployment: AnalyzablePlan, signal?: AbortSignal): Promise<PlanAnalysisResult>;
 }
 
-export function startSession(opened: ActiveAnalyzer, { mode, evaluate }: AnalyzerInput): AnalysisSession {
+export function startSession(
+  opened: ActiveAnalyzer,
+  { mode, evaluate }: AnalyzerInputBuilder,
+): AnalysisSession {
   const runnable = opened.analyzer.rules.filter(({ needsPlan }) => !needsPlan || mode !== "lint");
   const values = new Map<string, Value>();
   for (const [name, expression] of opened.block?.settings ?? []) {

@@ -8,7 +8,7 @@ import type { Plan, PlannedChange } from "../engine/index.ts";
 import { collectDeclarations } from "../engine/json/resource-declarations.ts";
 import { kinds } from "../resources/index.ts";
 import { openAnalyzers } from "./analyze.ts";
-import { AnalyzerInput } from "./input/analyzer-input.ts";
+import { AnalyzerInputBuilder } from "./input/analyzer-input.ts";
 import { analysisDiagnostics } from "./report/diagnostics.ts";
 import { findingsJson } from "./report/findings-json.ts";
 import { buildSarifLog } from "./report/sarif.ts";
@@ -195,7 +195,7 @@ describe("secrets", () => {
     );
     const plan = planText(buildCircuitText(writableDirectory()));
     const text = JSON.stringify(
-      new AnalyzerInput(source, plan).buildDeployment(plan).document().configuration,
+      new AnalyzerInputBuilder(source, plan).buildDeployment(plan).document().configuration,
     );
     expect(text.match(/.{0,80}s3cret.{0,9}/g)).toBeNull();
     for (const plain of ['"/x"', '"large"', '"small"']) expect(text).toContain(plain);

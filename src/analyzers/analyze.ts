@@ -8,13 +8,13 @@ import {
 } from "./analysis-session.ts";
 import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./analyzer-selection.ts";
 import { mergeFindings, type PlanAnalysisResult } from "./finding.ts";
-import { type AnalyzedConfiguration, AnalyzerInput, isQuotable } from "./input/analyzer-input.ts";
+import { type AnalyzedConfiguration, AnalyzerInputBuilder, isQuotable } from "./input/analyzer-input.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
 import { defaultTimeout } from "./settings.ts";
 import { waitWithTimeout } from "./timeouts.ts";
 
 /** The analyzers (policy checks) that were loaded for one plan or apply. */
-export interface LoadedAnalyzerSet {
+export interface LoadedAnalyzers {
   /** The diagnostics for analyzers that failed to load. */
   readonly problems: readonly Diagnostic[];
   /**
@@ -36,7 +36,7 @@ export interface LoadedAnalyzerSet {
 export async function openAnalyzers(
   source: AnalyzedConfiguration,
   selection: AnalyzerSelection = { names: [] },
-): Promise<LoadedAnalyzerSet> {
+): Promise<LoadedAnalyzers> {
   const choices = chooseAnalyzers(source.configuration.analyzers, selection);
   const abortControllers = choices.map(() => new AbortController());
   const results = await Promise.all(
@@ -74,12 +74,14 @@ export async function openAnalyzers(
 function createAnalysisMethods(
   opened: readonly ActiveAnalyzer[],
   source: AnalyzedConfiguration,
-): Pick<LoadedAnalyzerSet, "onPlanned" | "analyze"> {
-  let started: { readonly input: AnalyzerInput; readonly sessions: readonly AnalysisSession[] } | undefined;
+): Pick<LoadedAnalyzers, "onPlanned" | "analyze"> {
+  let started:
+    | { readonly input: AnalyzerInputBuilder; readonly sessions: readonly AnalysisSession[] }
+    | undefined;
   // Analyzer settings can refer to input variables, so wait for the first part of the plan, which provides their
   // values. A saved plan uses the values that it was created with.
   const start = (first: StreamedResourceChanges) => {
-    const input = new AnalyzerInput(source, first);
+    const input = new AnalyzerInputBuilder(source, first);
     return { input, sessions: opened.map((one) => startSession(one, input)) };
   };
   return {

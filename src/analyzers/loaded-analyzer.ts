@@ -60,14 +60,14 @@ interface RuleInvocation<Result> {
   failure(reason: string): AnalyzerError;
 }
 
-export interface RuleWithResultType<Result> extends RuleDescription {
+export interface GenericAnalyzerRule<Result> extends RuleDescription {
   analyze?(snapshot: Snapshot, settings: JsonObject): Result;
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Result;
 }
 
 /** Yields the `analyzeResource` and `analyze` invocations that an analysis request requires. */
 export function* listRuleCalls<Result>(
-  rules: readonly RuleWithResultType<Result>[],
+  rules: readonly GenericAnalyzerRule<Result>[],
   { resources, snapshot, settings, rules: enabledRules }: AnalysisRequest,
 ): Iterable<RuleInvocation<Result>> {
   const call = (rule: string, run: () => Result | undefined, address?: string): RuleInvocation<Result> => ({

@@ -73,7 +73,7 @@ export interface CommandDefinition {
  * Simplifies an option's type to its category (flag, single value or list) and its name. Resolves to `never` if the
  * name is not a string literal type.
  */
-type OptionKindAndName<Spec extends OptionSpec> = string extends Spec["name"]
+type OptionTypeAndName<Spec extends OptionSpec> = string extends Spec["name"]
   ? never
   : Spec extends BooleanOptionSpec<infer Name>
     ? BooleanOptionSpec<Name>
@@ -88,7 +88,7 @@ export const command = <const Spec extends OptionSpec>(
   declared: Omit<CommandDefinition, "options" | "load"> & {
     readonly options: readonly Spec[];
     readonly load: () => Promise<
-      (context: CommandContext<OptionKindAndName<Spec> | GlobalOption>) => Promise<ExitCode>
+      (context: CommandContext<OptionTypeAndName<Spec> | GlobalOption>) => Promise<ExitCode>
     >;
   },
 ): CommandDefinition => declared;

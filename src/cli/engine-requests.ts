@@ -9,7 +9,7 @@ import {
 } from "../engine/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
-import type { LockOption, SelectionOption, StateOption } from "./command-line/shared-options.ts";
+import type { LockOption, StateOption, TargetingOption } from "./command-line/shared-options.ts";
 import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { withSessions } from "./ssh-sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
@@ -34,8 +34,8 @@ export const getLockTimeout = (options: ParsedOptions<LockOption>): number =>
  * are treated as unset.
  */
 export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptions {
-  const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>
-    options.declaring<SelectionOption>(name)?.list(name) ?? [];
+  const names = (name: Exclude<TargetingOption["name"], "with-earlier">): readonly string[] =>
+    options.declaring<TargetingOption>(name)?.list(name) ?? [];
   return {
     target: names("target"),
     circuit: names("circuit"),
@@ -43,7 +43,7 @@ export function getSelectionNames(options: ParsedOptions<never>): RunFilterOptio
     tags: splitPatterns(names("tags")),
     skipTags: splitPatterns(names("skip-tags")),
     exclude: splitPatterns(names("exclude")),
-    withEarlier: options.declaring<SelectionOption>("with-earlier")?.flag("with-earlier") ?? false,
+    withEarlier: options.declaring<TargetingOption>("with-earlier")?.flag("with-earlier") ?? false,
     limit: splitPatterns(names("limit")),
   };
 }

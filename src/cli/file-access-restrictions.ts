@@ -41,7 +41,7 @@ const untrustedCommands = [
 ];
 
 /** A path on the command line or in the environment, and how the command uses it. */
-type CommandPathArgument = readonly [
+type FilePathArgument = readonly [
   path: string | undefined,
   access: FileAccessMode,
   extent: "file" | "directory",
@@ -129,7 +129,7 @@ function listNamedPaths(
   command: string,
   options: ParsedOptions<OptionSpec>,
   args: readonly string[],
-): readonly CommandPathArgument[] {
+): readonly FilePathArgument[] {
   const declared = (name: string) => options.declaring<OptionSpec>(name);
   const value = (name: string) => declared(name)?.value(name);
   const { TF_DATA_DIR: dataDirectory } = process.env;
@@ -141,8 +141,8 @@ function listNamedPaths(
     dataDirectory && join(dataDirectory, "environment"),
   ];
   return [
-    ...read.map((path): CommandPathArgument => [path, "read", "file"]),
-    ...["state", "findings", "plan-json"].map((name): CommandPathArgument => [value(name), "write", "file"]),
+    ...read.map((path): FilePathArgument => [path, "read", "file"]),
+    ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
     [value("out"), "write", command === "compile" ? "directory" : "file"],
     [value("log"), "write", "directory"],
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],

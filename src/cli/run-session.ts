@@ -6,7 +6,7 @@
 import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import type { Plan, PlanApplyRun, PlanFile, Project, StreamedResourceChanges } from "../engine/index.ts";
+import type { Plan, PlanFile, Project, RunAwaitingApply, StreamedResourceChanges } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
@@ -22,7 +22,7 @@ import { openView, type RunOutputView } from "./terminal/run-view.ts";
 
 /** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
 export interface PlannedRun {
-  readonly run: PlanApplyRun;
+  readonly run: RunAwaitingApply;
   readonly plan: Plan;
   readonly configuration: Configuration;
   readonly view: RunOutputView;
@@ -134,7 +134,7 @@ async function planWithSessions(
 }
 
 async function handlePlanResult(
-  run: PlanApplyRun,
+  run: RunAwaitingApply,
   context: Pick<PlannedRun, "configuration" | "view" | "interrupts">,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -159,7 +159,7 @@ const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
  * released.
  */
 async function withRunCleanup(
-  run: PlanApplyRun,
+  run: RunAwaitingApply,
   view: RunOutputView,
   callback: () => Promise<ExitCode>,
 ): Promise<ExitCode> {

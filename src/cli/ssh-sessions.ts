@@ -1,11 +1,15 @@
 /** @module Manages the lifetime of a command's SSH sessions, its provider and its Ctrl-C handler. */
 
 import { createProvider } from "../core/index.ts";
-import { type Diagnostic, type DiagnosticTitle, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCodeAndSummary,
+  warningDiagnostic,
+} from "../diagnostics/diagnostic.ts";
 import type { HostConnections, Project } from "../engine/index.ts";
-import { createSessionPool, type LoginWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
+import { createSessionPool, type LoginSettingsWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
 import type { CommandContext } from "./command.ts";
-import type { LoginOption } from "./command-line/shared-options.ts";
+import type { HostConnectionOption } from "./command-line/shared-options.ts";
 import { type HostLoggingOptions, isLogProblem, openHostLog } from "./terminal/host-log.ts";
 import { type InterruptController, listenForInterrupts } from "./terminal/interrupts.ts";
 import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/secret-prompts.ts";
@@ -66,7 +70,11 @@ export async function withSessions<T>(
  * @returns the options, or an error for the caller to report if no password was entered or the log cannot be opened
  */
 export async function preparePoolOptions(
-  { options, terminal, engine }: Pick<CommandContext<LoginOption>, "options" | "terminal" | "engine">,
+  {
+    options,
+    terminal,
+    engine,
+  }: Pick<CommandContext<HostConnectionOption>, "options" | "terminal" | "engine">,
   { configuration, variables }: Pick<Project, "configuration" | "variables">,
   report: (diagnostics: readonly Diagnostic[]) => void,
 ): Promise<{ readonly pool: PromptedSecrets & HostLoggingOptions } | { readonly problem: Diagnostic }> {
@@ -83,7 +91,7 @@ export async function preparePoolOptions(
  * diagnostics.
  */
 export function createWarningHandler(report: (diagnostics: readonly Diagnostic[]) => void): {
-  readonly warn: (warning: LoginWarning) => void;
+  readonly warn: (warning: LoginSettingsWarning) => void;
 } {
   return {
     warn({ about, text }) {
@@ -93,7 +101,7 @@ export function createWarningHandler(report: (diagnostics: readonly Diagnostic[]
   };
 }
 
-const warningTitles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
+const warningTitles: Readonly<Record<LoginSettingsWarning["about"], DiagnosticCodeAndSummary>> = {
   ssh_config: { code: "ssh-config-setting-ignored", summary: "Ignored ssh_config setting" },
   algorithms: { code: "weak-ssh-algorithms", summary: "Weak SSH algorithms are enabled" },
 };

@@ -25,7 +25,7 @@ import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
-import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
+import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
 import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
@@ -127,7 +127,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
  */
 function mergeDeclarations(
   found: DirectoryDeclarations,
-  circuits: readonly LoweredCircuit[],
+  circuits: readonly CircuitCompileResult[],
   files: readonly SourceFile[],
   report: DiagnosticCallback,
 ): DeclaredObjects {
@@ -206,7 +206,7 @@ function compileCircuits(
   { circuits: declared, variables, locals, skipped }: DirectoryDeclarations,
   { kinds, isModule = false }: CompileOptions,
   reportAll: DiagnosticCallback,
-): readonly LoweredCircuit[] {
+): readonly CircuitCompileResult[] {
   const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report);
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);

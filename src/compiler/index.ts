@@ -29,7 +29,7 @@ export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/mod
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl, providerSource } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
-export { collectConfigurations, type DirectoryGeneratedFiles, emitTree } from "./emit/module-tree-files.ts";
+export { collectConfigurations, type GeneratedFilesInDirectory, emitTree } from "./emit/module-tree-files.ts";
 export { readHeader, relocateHeaderSource } from "./outputs/generated-file-header.ts";
 export { removeOrphanedOutputs } from "./outputs/orphaned-files.ts";
 export {

@@ -4,7 +4,7 @@
  */
 
 // The provider and the types of its calls.
-export type { Differences } from "../resources/framework/differences.ts";
+export type { DriftDescriptionsByAttribute } from "../resources/framework/differences.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
   ApplyRequest,
@@ -18,7 +18,7 @@ export type {
   ProviderSchema,
   ReadRequest,
   ReadResponse,
-  StepBatchCalls,
+  StepBatchProviderMethods,
   StepBatchListener,
 } from "./provider.ts";
 export { version } from "./version.ts";
@@ -32,8 +32,8 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 export { hostChangedError } from "./apply/preflight-check.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
-export type { LoginProblem } from "../host/login/index.ts";
-export { resolveConfiguredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
+export type { LoginSettingsProblem } from "../host/login/index.ts";
+export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/configured-login.ts";
 export { findRevertedSettings } from "./plan/reverted-settings.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId } from "./import/import-id.ts";
@@ -60,4 +60,4 @@ export {
   ManagedObjectRegistry,
   type ObjectRetentionReason,
 } from "./objects/object-claims.ts";
-export { keepObject, type ObjectChange, removesObject } from "./objects/object-removal.ts";
+export { keepObject, type PlannedObjectChange, removesObject } from "./objects/object-removal.ts";

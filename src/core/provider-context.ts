@@ -3,19 +3,19 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
-import type { LoginProblem } from "../host/login/index.ts";
+import type { LoginSettingsProblem } from "../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
 import type { HostWriteGuard } from "./apply/write-guard.ts";
-import type { WrittenObjects } from "./apply/written-objects.ts";
+import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
-import { type ProviderLogins, resolveConfiguredLogin } from "./hosts/configured-login.ts";
+import { type ProviderSshSettings, resolveConfiguredLogin } from "./hosts/configured-login.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
-import type { CanonicalNames } from "./read/canonical-names.ts";
+import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
@@ -25,7 +25,7 @@ export interface ProviderContext {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
-  readonly names: CanonicalNames;
+  readonly names: CanonicalNameCache;
   /** The registry that identifies the machine behind each host address. */
   readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */
@@ -39,7 +39,7 @@ export interface ProviderContext {
   readonly becomeChecked: Set<Session>;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
-  readonly objects: WrittenObjects;
+  readonly objects: WrittenObjectTracker;
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
   readonly writes: HostWriteGuard;
@@ -54,11 +54,11 @@ export interface ProviderContext {
    */
   readonly generateRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
-  readonly configured: { now: ProviderSettings };
+  readonly configured: { now: ProviderConnectionSettings };
 }
 
 /** The SSH connection settings from the provider configuration, and a cache of the sessions that use them. */
-export interface ProviderSettings extends ProviderLogins {
+export interface ProviderConnectionSettings extends ProviderSshSettings {
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
   readonly sessions: WeakMap<Value, Session>;
 }
@@ -66,7 +66,7 @@ export interface ProviderSettings extends ProviderLogins {
 export const createProviderSettings = (
   sshDefaults: Value | undefined,
   circuitLogins: Value | undefined,
-): ProviderSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
+): ProviderConnectionSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
 /**
  * An expected error that aborts the operation on a single resource instance. Its diagnostic is shown to the user
@@ -101,13 +101,13 @@ function resolveSession({ configured, sessions }: ProviderContext, block: Value 
  * Thrown if the SSH login settings are only known after apply. Planning catches this error and continues without
  * reading the host.
  */
-export class UnknownLoginFailure extends InstanceFailure {}
+export class UnknownSshSettingsFailure extends InstanceFailure {}
 
-function missingLoginFailure({ problem, unknown }: LoginProblem): InstanceFailure {
+function missingLoginFailure({ problem, unknown }: LoginSettingsProblem): InstanceFailure {
   const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
     attribute: at("ssh", "address"),
   });
-  return unknown ? new UnknownLoginFailure(diagnostic) : new InstanceFailure(diagnostic);
+  return unknown ? new UnknownSshSettingsFailure(diagnostic) : new InstanceFailure(diagnostic);
 }
 
 /**

@@ -6,7 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Differences } from "../resources/framework/differences.ts";
+import type { DriftDescriptionsByAttribute } from "../resources/framework/differences.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
@@ -69,7 +69,7 @@ export interface ReadResponse {
    */
   readonly realNames?: RealNames;
   /** Readable descriptions of the drift, such as "The file has an extra key". They may quote sensitive settings. */
-  readonly differences?: Differences;
+  readonly differences?: DriftDescriptionsByAttribute;
 }
 
 /** A request to plan the change of one instance. */
@@ -128,7 +128,7 @@ export interface PlanResponse {
 }
 
 /** A request to check whether an object that the plan creates already exists on the host. */
-export interface ExistingObjectRequest {
+export interface ObjectExistsRequest {
   readonly type: string;
   /** The configuration that the plan was based on. It must not contain unknown values. */
   readonly config: Value;
@@ -226,7 +226,7 @@ export interface ApplyResponse {
  * Methods that apply several consecutive steps on one host together, to save SSH round trips. The Terraform plugin
  * protocol has no equivalent.
  */
-export interface StepBatchCalls {
+export interface StepBatchProviderMethods {
   /**
    * Returns the batch group of a resource, such as `files` or `users`. Adjacent steps in the same group can be
    * applied together. Returns undefined if the resource cannot be batched.
@@ -263,7 +263,7 @@ export interface ImportedInstance {
  * Reports whether the object to be created already exists on the host, along with a hash of the names of anything that
  * the apply would remove.
  */
-export type ExistingObjectResponse = Pick<Decision, "found" | "removing">;
+export type ObjectExistsResponse = Pick<Decision, "found" | "removing">;
 
 /**
  * A provider instance. Calls may run concurrently, and requests to the same host in the same event loop tick are sent
@@ -303,10 +303,10 @@ export interface Provider {
    * Reads the host again before the apply, to check whether an object that the plan creates already exists (rule P5).
    * An unreadable object counts as missing.
    */
-  findExistingObject(request: ExistingObjectRequest): Promise<ExistingObjectResponse>;
+  findExistingObject(request: ObjectExistsRequest): Promise<ObjectExistsResponse>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
-  readonly stepBatches?: StepBatchCalls;
+  readonly stepBatches?: StepBatchProviderMethods;
   /**
    * Imports the existing object that an import ID identifies.
    * @param login the `ssh` block of the target resource, if known, with sensitivity marks removed

@@ -56,7 +56,7 @@ export interface Diagnostic {
 }
 
 /** The code and summary of a diagnostic. The function that detects the problem adds the detail text. */
-export type DiagnosticTitle = Pick<Diagnostic, "code" | "summary">;
+export type DiagnosticCodeAndSummary = Pick<Diagnostic, "code" | "summary">;
 
 /** The fields of a diagnostic that identify where the problem occurred. */
 export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "stepName" | "host">;

@@ -160,14 +160,14 @@ function trimSpan(text: string, from: number, to: number): readonly OffsetRange[
  * An HCL block or object that is being scanned for secrets. `candidates` holds its `default` and `value` literals,
  * which are masked if the block turns out to set `sensitive` or `ephemeral`.
  */
-interface MaskingScope {
+interface SecretMaskingScope {
   readonly candidates: OffsetRange[];
   sensitive: boolean;
 }
 
 function findSecretSpans(file: SourceFile, all: readonly ApproximateHclToken[]): readonly OffsetRange[] {
   const spans: OffsetRange[] = [];
-  const open: MaskingScope[] = [{ candidates: [], sensitive: false }];
+  const open: SecretMaskingScope[] = [{ candidates: [], sensitive: false }];
   const close = (): void => {
     const { candidates = [], sensitive = false } = open.pop() ?? {};
     if (sensitive) spans.push(...candidates);

@@ -33,7 +33,7 @@ import {
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
-import { type PlanApplyRun, startRun } from "./run.ts";
+import { type RunAwaitingApply, startRun } from "./run.ts";
 import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/selection-options.ts";
@@ -185,7 +185,7 @@ const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnosti
     { range },
   );
 
-async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<PlanApplyRun> {
+async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promise<RunAwaitingApply> {
   const { project, connections, selection, events, parallelism = defaultParallelism } = request;
   const { mode, refresh, replace, lockTimeout, operation, saves = false, onPlanned } = request;
   const { provider, signal } = connections;

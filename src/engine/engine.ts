@@ -9,10 +9,10 @@ import type { ExpressionConsole } from "./console.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
-import type { PlanApplyRun } from "./run.ts";
+import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
-import type { UnlockedStateReadResult } from "./state/read-without-lock.ts";
+import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.
@@ -48,8 +48,8 @@ export interface Engine {
    * Creates a plan and returns a run object that can apply it. The caller must close the run, because it may hold the
    * state lock.
    */
-  startRun(request: RunRequest): Promise<PlanApplyRun>;
-  /** Opens a plan that {@link PlanApplyRun.save} wrote. */
+  startRun(request: RunRequest): Promise<RunAwaitingApply>;
+  /** Opens a plan that {@link RunAwaitingApply.save} wrote. */
   openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
   /** Detects drift by comparing the hosts with the last applied values. It does not lock or modify the state. */
   detectDrift(request: DriftRequest): Promise<DriftResult>;
@@ -62,7 +62,7 @@ export interface Engine {
   runConsole(request: ConsoleRequest): Promise<boolean>;
 
   /** Reads the state without locking it. */
-  readState(source: StateLocationOptions): Promise<UnlockedStateReadResult>;
+  readState(source: StateLocationOptions): Promise<ReadStateWithoutLockResult>;
   /** Removes instances from the state. The address of a resource or module selects all of its instances. */
   removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
   /** Moves an instance, a resource or a module to another address in the state. */
@@ -192,7 +192,7 @@ export interface RunRequest extends DriftRequest {
   readonly events: EventSink;
   /** The operation name to store in the lock info. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
-  /** Whether the plan may later be saved to a file with {@link PlanApplyRun.save}. The default is false. */
+  /** Whether the plan may later be saved to a file with {@link RunAwaitingApply.save}. The default is false. */
   readonly saves?: boolean;
   /**
    * Called with each resource as soon as it is planned, for streaming output. Engines that cannot stream a plan never
@@ -214,7 +214,7 @@ export interface PlanFile {
    * Starts a run from the saved plan, using its planning mode, variables and filters such as `-target`. The hosts are
    * not refreshed.
    */
-  startRun(request: RunRequest): Promise<PlanApplyRun>;
+  startRun(request: RunRequest): Promise<RunAwaitingApply>;
 }
 
 export interface ImportRequest {

@@ -1,6 +1,6 @@
 /** @module Determines the resource ID to show in progress messages during refresh and apply. */
 
-import type { MarkedPath } from "../values/marks.ts";
+import type { ValuePathWithMarks } from "../values/marks.ts";
 import { isEntries } from "../values/nested-values.ts";
 import { at, isWithinPath } from "../values/path.ts";
 import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
@@ -14,7 +14,7 @@ import type { ResourceTypeInfo } from "./evaluate/load-configuration.ts";
 export function getEventId(
   { schema }: Pick<ResourceTypeInfo, "schema">,
   object: Value | undefined,
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
 ): string | undefined {
   const id = object !== undefined && isEntries(object.data) ? object.data.get("id")?.data : undefined;
   if (typeof id !== "string") return undefined;

@@ -6,9 +6,9 @@
 import type { Configuration } from "../compiler/index.ts";
 import {
   isUnreachable,
-  type LoginProblem,
+  type LoginSettingsProblem,
   type Provider,
-  type ProviderLogins,
+  type ProviderSshSettings,
   resolveConfiguredLogin,
 } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
@@ -41,14 +41,14 @@ import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./sele
 import { checkLimitPatterns } from "./select/unmatched-filters.ts";
 
 /** The resolved SSH connection settings of a host, in the form that the session pool accepts. */
-type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginProblem>;
+type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginSettingsProblem>;
 
-interface CircuitHostName {
+interface CircuitAndHostName {
   readonly circuit: string;
   readonly host: string;
 }
 
-interface CircuitHost extends CircuitHostName {
+interface HostWithSshSettings extends CircuitAndHostName {
   readonly login: Login;
   /** Whether the host may be skipped if it is unreachable (`on_unreachable = "skip"`). */
   readonly isOptional: boolean;
@@ -58,7 +58,7 @@ interface CircuitHost extends CircuitHostName {
  * A host that the configuration manages. `login` holds its SSH settings, and is absent if some of them are unknown
  * until apply.
  */
-export type TargetHost = CircuitHost | CircuitHostName;
+export type TargetHost = HostWithSshSettings | CircuitAndHostName;
 
 export interface HostListOptions {
   readonly configuration: Configuration;
@@ -76,9 +76,9 @@ function listCircuitHosts(
   options: HostListOptions,
   names?: RunFilterOptions,
 ): {
-  readonly hosts: readonly CircuitHost[];
+  readonly hosts: readonly HostWithSshSettings[];
   /** The hosts whose SSH settings are not known yet. */
-  readonly withoutLogin: readonly CircuitHostName[];
+  readonly withoutLogin: readonly CircuitAndHostName[];
   readonly inventory: Inventory;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -97,7 +97,7 @@ function listCircuitHosts(
     },
     problems,
   );
-  let configured: ProviderLogins = { sshDefaults: undefined, circuitLogins: undefined };
+  let configured: ProviderSshSettings = { sshDefaults: undefined, circuitLogins: undefined };
   const capturingProvider: Provider = {
     ...provider,
     configure: (config) => {
@@ -114,8 +114,8 @@ function listCircuitHosts(
   );
   const logins = createLoginLookup(loaded);
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
-  const found = new Map<string, CircuitHost>();
-  const unknown = new Map<string, CircuitHostName>();
+  const found = new Map<string, HostWithSshSettings>();
+  const unknown = new Map<string, CircuitAndHostName>();
   for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
     const scope = scopes.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);

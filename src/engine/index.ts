@@ -17,7 +17,7 @@ export type {
   StateCommandResult,
 } from "./engine.ts";
 export type { VariableInput } from "./evaluate/variables/input-value.ts";
-export type { PlanApplyRun } from "./run.ts";
+export type { RunAwaitingApply } from "./run.ts";
 export { selectEngine } from "./select-engine.ts";
 
 // Plans, events and the results of an apply.
@@ -29,7 +29,7 @@ export {
 } from "./evaluate/resources/instance-identity.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
-  type SelectionCoverage,
+  type SelectedStepAndHostCounts,
   type OutputChange,
   type Plan,
   type PlannedChange,
@@ -49,7 +49,7 @@ export {
   listSecretVariableStrings,
 } from "./static-plan.ts";
 export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
-export { type GraphNode, buildResourceGraph } from "./resource-graph.ts";
+export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { validateHosts } from "./validate.ts";
 
 // Types and functions for reading and formatting the state.

@@ -1,6 +1,6 @@
 /** @module The data types of a plan, which can be displayed, saved and applied. */
 
-import type { Differences } from "../core/index.ts";
+import type { DriftDescriptionsByAttribute } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
@@ -15,7 +15,7 @@ export interface Plan {
    */
   readonly isPartial?: boolean;
   /** How many steps and hosts are selected when options such as `-limit` or `-step` restrict the plan. */
-  readonly coverage?: SelectionCoverage;
+  readonly coverage?: SelectedStepAndHostCounts;
   /** The instances in the state that options such as `-limit` or `-target` exclude. They are not changed. */
   readonly leftOut?: readonly PlannedChange[];
   /**
@@ -58,7 +58,7 @@ export type StreamedResourceChanges = Pick<Plan, "mode" | "variables" | "changes
  * How many steps and hosts options such as `-limit` and `-step` select, out of the total. A step or host counts if at
  * least one of its resource instances is selected.
  */
-export type SelectionCoverage = Readonly<
+export type SelectedStepAndHostCounts = Readonly<
   Record<"steps" | "hosts", { readonly chosen: number; readonly all: number }>
 > & {
   /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
@@ -96,7 +96,7 @@ export interface PlannedChange {
   /**
    * Detailed descriptions of the drift that the refresh found, keyed by attribute. They may contain sensitive values.
    */
-  readonly differences?: Differences;
+  readonly differences?: DriftDescriptionsByAttribute;
   /** If this instance is replaced, the addresses of its dependents that the plan also updates or replaces. */
   readonly dependants?: readonly string[];
   /**
@@ -147,7 +147,7 @@ export const planHasChanges = (plan: Plan): boolean =>
  */
 export function narrowPlan(
   plan: Plan,
-  coverage: SelectionCoverage | undefined,
+  coverage: SelectedStepAndHostCounts | undefined,
   isChosen: (address: string) => boolean,
 ): Plan {
   if (coverage === undefined) return plan;

@@ -10,7 +10,7 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
 import { computeTransitiveClosure } from "./graph/topological-sort.ts";
 
-export interface GraphNode {
+export interface ResourceGraphNode {
   readonly subject: InstanceIdentity;
   /** The addresses of the resource's direct dependencies, omitting any that another dependency already implies. */
   readonly after: readonly string[];
@@ -21,7 +21,7 @@ export function buildResourceGraph(
   configuration: Configuration,
   schema: ProviderSchema,
 ): {
-  readonly graph: ReadonlyMap<string, GraphNode>;
+  readonly graph: ReadonlyMap<string, ResourceGraphNode>;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const problems = new DiagnosticCollector();

@@ -32,7 +32,7 @@ import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/sav
 import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type InstanceSelection } from "./select/selection.ts";
 import { toBackend } from "./state/file-backend.ts";
-import type { LockResult, StateFileLock } from "./state/lock.ts";
+import type { StateFileLock, StateFileLockResult } from "./state/lock.ts";
 import { openStore } from "./state/open-store.ts";
 import type { MutableState } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -40,7 +40,7 @@ import type { StateStore } from "./state/store.ts";
 import { type InstanceFilter, validateSample } from "./validate.ts";
 
 /** A run whose planning phase has finished. It holds the state lock until {@link close} is called. */
-export interface PlanApplyRun {
+export interface RunAwaitingApply {
   /** The plan, or undefined if planning failed. */
   readonly plan: Plan | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -62,10 +62,10 @@ export interface PlanApplyRun {
 
 /**
  * Loads the configuration, locks the state, reads the hosts and creates a plan. Hosts and the state are not modified
- * before {@link PlanApplyRun.apply}, except that the journal of a killed run is merged into the state. Problems with the
+ * before {@link RunAwaitingApply.apply}, except that the journal of a killed run is merged into the state. Problems with the
  * configuration, the state or a host are returned as diagnostics and never reject the promise.
  */
-export async function startRun(requested: RunOptions): Promise<PlanApplyRun> {
+export async function startRun(requested: RunOptions): Promise<RunAwaitingApply> {
   const { saved } = requested;
   const problems = new DiagnosticCollector();
   const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
@@ -93,7 +93,7 @@ export async function startRun(requested: RunOptions): Promise<PlanApplyRun> {
 async function lockState(
   backend: StateBackend,
   { operation = "OperationTypeApply", lockTimeout }: RunOptions,
-): Promise<LockResult> {
+): Promise<StateFileLockResult> {
   const locked = await backend.lock({ operation, timeout: lockTimeout });
   const { lock } = locked;
   if (lock === undefined) {
@@ -109,7 +109,7 @@ async function planUnderLock(
   loaded: LoadedConfiguration,
   { lock, backend }: { readonly lock: StateFileLock; readonly backend: StateBackend },
   problems: DiagnosticCollector,
-): Promise<PlanApplyRun> {
+): Promise<RunAwaitingApply> {
   const { saved, mode } = options;
   const { store, problem, warnings = [] } = await openStore(backend);
   problems.reportAll(problem === undefined ? warnings : [problem]);
@@ -193,7 +193,7 @@ const createPlanSaver =
     { planTime }: LoadedConfiguration,
     { identity }: StateStore,
     { responses }: RecordingProvider,
-  ): NonNullable<PlanApplyRun["save"]> =>
+  ): NonNullable<RunAwaitingApply["save"]> =>
   (path) =>
     writeSavedPlan(path, {
       state: identity,
@@ -231,7 +231,7 @@ function createPlannedRun(
   lock: StateFileLock,
   store: StateStore,
   decided: PlanningResult,
-): PlanApplyRun {
+): RunAwaitingApply {
   const { provider, events, parallelism, signal } = options;
   let applied = false;
   return {
@@ -247,7 +247,7 @@ function createPlannedRun(
 }
 
 /** Returns a run without a plan, for use when planning has failed. */
-const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: StateFileLock): PlanApplyRun => ({
+const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: StateFileLock): RunAwaitingApply => ({
   plan: undefined,
   diagnostics,
   apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),

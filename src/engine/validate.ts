@@ -41,7 +41,7 @@ import {
 } from "./evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import type { ResourceAccess } from "./evaluate/resources/resource-values.ts";
+import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
@@ -258,9 +258,9 @@ export function loadTolerantly(
   return { ...loaded, evalContext: { ...evalContext, elsewhere: withHosts(hosts, elsewhere) } };
 }
 
-type FallbackNameResolver = NonNullable<EvaluationContext["elsewhere"]>;
+type ReferenceResolverOverride = NonNullable<EvaluationContext["elsewhere"]>;
 
-function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackNameResolver {
+function createUnknownResolver(modules: readonly ModuleInstance[]): ReferenceResolverOverride {
   const unknown = new Map(
     modules.map(({ configuration }) => [configuration, createUnknownNameResolver(configuration)]),
   );
@@ -272,7 +272,7 @@ function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackName
  * `hosts`.
  */
 const withHosts =
-  (hosts: InvalidHostOverrides, otherwise: FallbackNameResolver): FallbackNameResolver =>
+  (hosts: InvalidHostOverrides, otherwise: ReferenceResolverOverride): ReferenceResolverOverride =>
   (root, steps, module) => {
     const [first] = steps;
     const value =
@@ -337,7 +337,7 @@ function validateInstance(
   // Stop if `run_on` names a host that does not exist, because that would cause misleading errors about SSH settings.
   if (!report(checkRunOnHost(loaded, scopes.scope(self, undefined, loaded.module)))) return [];
   report(evaluateRetryPolicy({ loaded }, self, scopes, "passed").problems ?? []);
-  const accesses: ResourceAccess[] = [];
+  const accesses: RecordedResourceReference[] = [];
   const configured = evaluateInstanceConfig(
     { loaded, self, refreshed: undefined },
     scopes,

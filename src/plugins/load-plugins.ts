@@ -28,13 +28,13 @@ export interface LoadedPlugins {
  * The plug-ins of one configuration directory. Concurrent runs share them, because a process has only one registry of
  * resource types.
  */
-interface SharedPlugins {
+interface PluginsSharedByRuns {
   readonly set: PluginSet;
   readonly problems: Promise<readonly Diagnostic[]>;
   readonly runs: Set<PluginLoadContext>;
 }
 
-const pluginsByDirectory = new Map<string, SharedPlugins>();
+const pluginsByDirectory = new Map<string, PluginsSharedByRuns>();
 
 /**
  * Loads the plug-ins listed in a directory's `conn3x.json` and registers their resource types. Call this function
@@ -59,9 +59,9 @@ export async function loadPlugins(
   };
 }
 
-function loadSharedPlugins(context: PluginLoadContext): SharedPlugins {
+function loadSharedPlugins(context: PluginLoadContext): PluginsSharedByRuns {
   const set = new PluginSet();
-  const shared: SharedPlugins = { set, problems: addPlugins(context, set), runs: new Set() };
+  const shared: PluginsSharedByRuns = { set, problems: addPlugins(context, set), runs: new Set() };
   pluginsByDirectory.set(context.directory, shared);
   return shared;
 }

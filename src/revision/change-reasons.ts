@@ -3,7 +3,7 @@
 import { isWhollyKnown } from "../values/nested-values.ts";
 import type { Path } from "../values/path.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
-import { getRootName, type ObjectComparison } from "./object-comparison.ts";
+import { type ConfigEditsAndDrift, getRootName } from "./object-comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
 
 /**
@@ -42,7 +42,7 @@ export function dependencyReasons(dependencies: readonly DependencyChange[]): re
  * @param unsettled whether an earlier update was interrupted
  */
 export function updateReasons(
-  { edits, indirectEdits: editedInside, revertedDrift: putBack }: ObjectComparison,
+  { edits, indirectEdits: editedInside, revertedDrift: putBack }: ConfigEditsAndDrift,
   unsettled: boolean,
 ): readonly Reason[] {
   const triggers = edits.filter(({ path }) => getRootName(path) === "triggers");

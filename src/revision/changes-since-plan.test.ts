@@ -4,7 +4,7 @@ import { type BlockSchema, string, stringList } from "../values/schema/schema.ts
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, nullValue, objectValue, stringValue, unknownValue, type Value } from "../values/value.ts";
 import { findChangesSincePlan } from "./changes-since-plan.ts";
-import type { ObjectFields } from "./proposed-object.ts";
+import type { ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 const drift: BlockSchema = {
   description: "",
@@ -42,7 +42,7 @@ const object = (
   owner: string,
   revision: Value = stringValue("r"),
   block: Value = noDrift,
-): ObjectFields =>
+): ResourceAttributesAndBlocks =>
   new Map([
     ["path", stringValue("/a")],
     ["mode", stringValue(mode)],
@@ -102,7 +102,7 @@ test.each([
       text: string({ optional: true, observed: true, description: "" }),
       hash: string({ computed: true, observed: true, follows: hashed ? ["text"] : [], description: "" }),
     };
-    const fields = (content: string, sum: string): ObjectFields =>
+    const fields = (content: string, sum: string): ResourceAttributesAndBlocks =>
       new Map([
         ["text", stringValue(content)],
         ["hash", stringValue(sum)],

@@ -6,18 +6,18 @@ import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";
-import type { ObjectFields } from "./proposed-object.ts";
+import type { ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 /**
  * The prior, planned and current attributes of a resource, which the apply compares to detect changes since the plan.
  */
-export interface PlanAndApplySnapshots {
+export interface PriorPlannedCurrentValues {
   /** The resource's attributes as they were read from the host during planning. */
-  readonly prior: ObjectFields;
+  readonly prior: ResourceAttributesAndBlocks;
   /** The resource's planned attributes, or undefined if it is being deleted, including as part of a replacement. */
-  readonly planned: ObjectFields | undefined;
+  readonly planned: ResourceAttributesAndBlocks | undefined;
   /** The resource's attributes at apply time, or undefined if it no longer exists on the host. */
-  readonly now: ObjectFields | undefined;
+  readonly now: ResourceAttributesAndBlocks | undefined;
 }
 
 /**
@@ -31,7 +31,7 @@ export interface PlanAndApplySnapshots {
  */
 export function findChangesSincePlan(
   schema: BlockSchema,
-  { prior, planned, now }: PlanAndApplySnapshots,
+  { prior, planned, now }: PriorPlannedCurrentValues,
 ): readonly string[] | undefined {
   if (now === undefined) return planned === undefined ? undefined : [];
   const externallyManaged = findExternallyManagedSettings(schema, planned, prior);
@@ -60,7 +60,7 @@ function canPlaceholderMatchPlan(
   { attributes }: BlockSchema,
   name: string,
   found: Value,
-  planned: ObjectFields,
+  planned: ResourceAttributesAndBlocks,
 ): boolean {
   const wanted = planned.get(name)!.data;
   if (!isContentPlaceholder(found) || typeof wanted !== "string") return false;

@@ -11,7 +11,7 @@ import {
   stringMap,
 } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { decide, type PlannableKind } from "./decide-instance-action.ts";
+import { decide, type PlannableResourceType } from "./decide-instance-action.ts";
 
 const text = { description: "" };
 const schema: ResourceSchema = {
@@ -45,7 +45,7 @@ const schema: ResourceSchema = {
 };
 
 /** A step kind that derives a hash from its content, as `file` does. */
-const step: PlannableKind = {
+const step: PlannableResourceType = {
   type: "conn3x_test",
   role: "step",
   schema,
@@ -178,7 +178,7 @@ describe("an attribute that is derived from an external input, such as a local f
       sha256: string({ ...text, computed: true, observed: true, follows: ["content", "source"] }),
     },
   };
-  const kindWithHash = (hash: string): PlannableKind => ({
+  const kindWithHash = (hash: string): PlannableResourceType => ({
     ...step,
     schema: outside,
     plan: (diff) => {
@@ -268,7 +268,7 @@ describe("X1: choosing the action", () => {
   });
 
   test("X2: plans an update for an unknown input even if the changed hook returns none", () => {
-    const quiet: PlannableKind = { ...step, changed: () => "none" };
+    const quiet: PlannableResourceType = { ...step, changed: () => "none" };
     const config = { ...configured, content: new Unknown() };
     const result = runDecide(config, stored, stored, quiet);
     expect(result).toMatchObject({
@@ -281,7 +281,7 @@ describe("X1: choosing the action", () => {
 
   test("X1, X2: passes the edits to the changed hook and uses its result", () => {
     const received: string[] = [];
-    const kind: PlannableKind = {
+    const kind: PlannableResourceType = {
       ...step,
       changed: ({ changes, old, new: now }) => {
         received.push(
@@ -298,7 +298,7 @@ describe("X1: choosing the action", () => {
 
   test("X2: passes the stored value to the changed hook if the new value is unknown, and still plans an update", () => {
     const received: unknown[] = [];
-    const kind: PlannableKind = {
+    const kind: PlannableResourceType = {
       ...step,
       changed: ({ changes, new: now }) => {
         received.push(now.content, changes[0]?.unknown, changes[0]?.after instanceof Unknown);
@@ -311,14 +311,14 @@ describe("X1: choosing the action", () => {
   });
 
   test("X8: gives the edits as the reason for a replacement that the changed hook requests", () => {
-    const kind: PlannableKind = { ...step, changed: () => "replace" };
+    const kind: PlannableResourceType = { ...step, changed: () => "replace" };
     expect(runDecide({ ...configured, content: "newer" }, stored, stored, kind).reasons).toEqual([
       ["cannot_update", "content"],
     ]);
   });
 
   test("X1: throws an error that names the kind if the changed hook returns an invalid action", () => {
-    const kind: PlannableKind = { ...step, changed: () => "perhaps" as "none" };
+    const kind: PlannableResourceType = { ...step, changed: () => "perhaps" as "none" };
     expect(() => runDecide(configured, stored, stored, kind)).toThrow(
       'The "changed" hook of conn3x_test returned "perhaps", but it must return "none", "update" or "replace".',
     );
@@ -329,7 +329,7 @@ describe("X1: choosing the action", () => {
       { address: "a.b", action: "replace" },
       { address: "a.c", action: "update" },
     ] as const;
-    const kindReturning = (result: "update" | "replace"): PlannableKind => ({
+    const kindReturning = (result: "update" | "replace"): PlannableResourceType => ({
       ...step,
       changed: (input) => (input.dependencies === dependencies ? result : "none"),
     });
@@ -422,7 +422,7 @@ describe("actions", () => {
     },
     blocks: {},
   };
-  const action: PlannableKind = {
+  const action: PlannableResourceType = {
     type: "conn3x_action",
     role: "action",
     schema: actionSchema,

@@ -11,9 +11,14 @@ import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from "./change-reasons.ts";
 import { substituteIgnoredSettings } from "./drift-policy.ts";
-import { compareObjects, getRootName, type ObjectComparison } from "./object-comparison.ts";
+import { type ConfigEditsAndDrift, compareObjects, getRootName } from "./object-comparison.ts";
 import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
-import { getFields, isEquivalentOnHost, type ObjectFields, proposeFields } from "./proposed-object.ts";
+import {
+  getFields,
+  isEquivalentOnHost,
+  proposeFields,
+  type ResourceAttributesAndBlocks,
+} from "./proposed-object.ts";
 import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {
@@ -25,7 +30,7 @@ import {
 } from "./skipped-instances.ts";
 
 /** The parts of a resource type's definition that are needed to plan an instance. */
-export interface PlannableKind {
+export interface PlannableResourceType {
   readonly type: string;
   /**
    * Whether the resource type manages something on the host, such as a file (`step`), or runs a task, such as a service
@@ -63,7 +68,7 @@ export interface ChangeContext {
 }
 
 /** The configuration and prior state that {@link decide} needs to plan one resource instance. */
-export interface PlanDecisionInput {
+export interface InstancePlanInput {
   /** The resource's configuration. Unset attributes are null. */
   readonly config: Value;
   /** The resource's refreshed state, including any drift. Null if the resource is not in the state. */
@@ -97,7 +102,7 @@ export interface PlanDecisionInput {
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
-export interface PlanDecisionResult {
+export interface PlannedValuesAndAction {
   readonly planned: Value;
   readonly decision: Decision;
   readonly diagnostics: readonly Diagnostic[];
@@ -108,7 +113,7 @@ export interface PlanDecisionResult {
  * from the configuration, use {@link decideDelete}.
  * @throws RangeError if the resource type's `changed` hook returns an invalid action
  */
-export function decide(kind: PlannableKind, input: PlanDecisionInput): PlanDecisionResult {
+export function decide(kind: PlannableResourceType, input: InstancePlanInput): PlannedValuesAndAction {
   const config = getFields(input.config)!;
   const prior = getFields(input.prior);
   if (kind.role === "step" && isSkippedByCondition(config) === true)
@@ -120,7 +125,7 @@ export function decide(kind: PlannableKind, input: PlanDecisionInput): PlanDecis
 }
 
 /** Plans the deletion of an instance that is no longer in the configuration. */
-export function decideDelete(prior: Value, reason: Reason): PlanDecisionResult {
+export function decideDelete(prior: Value, reason: Reason): PlannedValuesAndAction {
   return {
     planned: nullValue(prior.type),
     diagnostics: [],
@@ -131,10 +136,10 @@ export function decideDelete(prior: Value, reason: Reason): PlanDecisionResult {
 const noChangeDecision: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
 
 function decideCreate(
-  kind: PlannableKind,
-  config: ObjectFields,
-  prior: ObjectFields | undefined,
-): PlanDecisionResult {
+  kind: PlannableResourceType,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks | undefined,
+): PlannedValuesAndAction {
   const noIgnoredSettings = new Set<string>();
   const { planned, diagnostics } = runPlanHook(kind, config, {
     prior: undefined,
@@ -151,9 +156,9 @@ function decideCreate(
 
 function decideSkipped(
   schema: ResourceSchema,
-  config: ObjectFields,
-  { prior }: PlanDecisionInput,
-): PlanDecisionResult {
+  config: ResourceAttributesAndBlocks,
+  { prior }: InstancePlanInput,
+): PlannedValuesAndAction {
   const stored = getFields(prior);
   const planned = planSkippedFields(schema, config, stored);
   const paths = stored === undefined ? [] : differingPaths(stored, planned);
@@ -171,11 +176,11 @@ function decideSkipped(
 }
 
 function decideExisting(
-  kind: PlannableKind,
-  input: PlanDecisionInput,
-  config: ObjectFields,
-  prior: ObjectFields,
-): PlanDecisionResult {
+  kind: PlannableResourceType,
+  input: InstancePlanInput,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks,
+): PlannedValuesAndAction {
   const applied = getFields(input.lastApplied) ?? prior;
   const { writeOnlyEdits = [] } = input;
   const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
@@ -237,7 +242,7 @@ function decideExisting(
 function collectReasons(
   schema: BlockSchema,
   action: ChangeAction,
-  comparison: ObjectComparison,
+  comparison: ConfigEditsAndDrift,
   { requiresReplace, others, unsettled, imported }: ChangeReasonInputs,
 ): readonly Reason[] {
   const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
@@ -263,8 +268,8 @@ interface ChangeReasonInputs {
  * adjust them.
  */
 function runPlanHook(
-  kind: PlannableKind,
-  config: ObjectFields,
+  kind: PlannableResourceType,
+  config: ResourceAttributesAndBlocks,
   before: Pick<ResourceDiffInput, "prior" | "applied" | "externallyManaged" | "exact">,
   elsewhere = false,
 ): PlanHookResult {
@@ -278,7 +283,7 @@ function runPlanHook(
 
 function findReplacementPaths(
   schema: BlockSchema,
-  { edits, drift }: ObjectComparison,
+  { edits, drift }: ConfigEditsAndDrift,
   forced: readonly Path[],
 ): readonly Path[] {
   // Changing a setting from unset to its explicit default value, or back, must not force a replacement.
@@ -299,11 +304,11 @@ function findReplacementPaths(
 }
 
 function chooseAction(
-  kind: PlannableKind,
-  { dependencies = [], sensitive = [] }: PlanDecisionInput,
-  applied: ObjectFields,
-  planned: ObjectFields,
-  comparison: ObjectComparison,
+  kind: PlannableResourceType,
+  { dependencies = [], sensitive = [] }: InstancePlanInput,
+  applied: ResourceAttributesAndBlocks,
+  planned: ResourceAttributesAndBlocks,
+  comparison: ConfigEditsAndDrift,
   requiresReplace: readonly Path[],
 ): ChangeAction {
   if (requiresReplace.length > 0) return "replace";
@@ -348,5 +353,5 @@ function replaceUnknowns(value: Value, saved: Value | undefined): Value {
   };
 }
 
-const plainObject = (fields: ObjectFields): { readonly [name: string]: Plain } =>
+const plainObject = (fields: ResourceAttributesAndBlocks): { readonly [name: string]: Plain } =>
   Object.fromEntries([...fields].map(([name, value]) => [name, toPlain(value)]));

@@ -18,7 +18,7 @@ import { attributeEntries, type BlockSchema, isConfigurable } from "../values/sc
 import { isNull, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder } from "./content-placeholder.ts";
-import { isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
+import { isEquivalentValue, type ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 
@@ -32,7 +32,7 @@ export interface DriftPolicy {
 const defaultDriftPolicy: DriftPolicy = { mode: "enabled", ignore: new Set() };
 
 /** Parses a resource's `drift` block. If the block is absent or unknown, the default is to revert all drift. */
-export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
+export function parseDriftPolicy(object: ResourceAttributesAndBlocks): DriftPolicy {
   const block = object.get("drift");
   const plain = block === undefined ? null : toPlain(block);
   if (!isPlainObject(plain)) return defaultDriftPolicy;
@@ -44,8 +44,8 @@ export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
 }
 
 /** The configuration to plan with. Settings whose drift is ignored are set to their current values on the host. */
-export interface EffectiveConfig {
-  readonly config: ObjectFields;
+export interface ConfigWithIgnoredDrift {
+  readonly config: ResourceAttributesAndBlocks;
   /** The names of the settings that keep their current values on the host because their drift is not reverted. */
   readonly externallyManaged: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
@@ -60,11 +60,11 @@ export interface EffectiveConfig {
  */
 export function substituteIgnoredSettings(
   schema: BlockSchema,
-  config: ObjectFields,
-  prior: ObjectFields | undefined,
-  applied: ObjectFields | undefined,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks | undefined,
+  applied: ResourceAttributesAndBlocks | undefined,
   rewritten: ReadonlySet<string> = new Set(),
-): EffectiveConfig {
+): ConfigWithIgnoredDrift {
   const { mode, ignore } = parseDriftPolicy(config);
   if (prior === undefined || applied === undefined)
     return { config, externallyManaged: new Set(), diagnostics: [] };
@@ -93,8 +93,8 @@ export function substituteIgnoredSettings(
  */
 const findPlaceholderSettings = (
   schema: BlockSchema,
-  wanted: ObjectFields,
-  prior: ObjectFields,
+  wanted: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks,
 ): readonly string[] =>
   Object.keys(schema.attributes).filter(
     (name) => isContentPlaceholder(wanted.get(name)) && wanted.get(name)!.data === prior.get(name)?.data,
@@ -109,8 +109,8 @@ const findPlaceholderSettings = (
  */
 export function findExternallyManagedSettings(
   schema: BlockSchema,
-  updated: ObjectFields | undefined,
-  prior: ObjectFields,
+  updated: ResourceAttributesAndBlocks | undefined,
+  prior: ResourceAttributesAndBlocks,
 ): ReadonlySet<string> {
   const planned = updated ?? prior;
   const { mode, ignore } = parseDriftPolicy(planned);
@@ -155,9 +155,9 @@ const driftWarning = (name: string): Diagnostic =>
 
 function findUneditedDrift(
   schema: BlockSchema,
-  config: ObjectFields,
-  prior: ObjectFields,
-  applied: ObjectFields,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks,
+  applied: ResourceAttributesAndBlocks,
   rewritten: ReadonlySet<string>,
 ): readonly string[] {
   const isEdited = (name: string) => {

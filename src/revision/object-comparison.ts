@@ -8,16 +8,20 @@ import { attributeEntries, type BlockSchema, isConfigurable } from "../values/sc
 import { isNull, isUnknown } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import type { PropertyChange } from "./plan-decision.ts";
-import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
+import {
+  isEquivalentOnHost,
+  isEquivalentValue,
+  type ResourceAttributesAndBlocks,
+} from "./proposed-object.ts";
 import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";
 
 /** The configured, refreshed (`prior`), last applied and planned values of one resource. */
-export interface ObjectComparisonInput {
-  readonly config: ObjectFields;
-  readonly prior: ObjectFields;
-  readonly applied: ObjectFields;
-  readonly planned: ObjectFields;
+export interface EditsAndDriftInput {
+  readonly config: ResourceAttributesAndBlocks;
+  readonly prior: ResourceAttributesAndBlocks;
+  readonly applied: ResourceAttributesAndBlocks;
+  readonly planned: ResourceAttributesAndBlocks;
   /** The settings whose drift is ignored. Differences in them are never reported as configuration edits. */
   readonly externallyManaged: ReadonlySet<string>;
   /**
@@ -37,7 +41,7 @@ export interface ObjectComparisonInput {
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
-export interface ObjectComparison {
+export interface ConfigEditsAndDrift {
   /** The edits to the resource's configuration since the last apply. */
   readonly edits: readonly PropertyChange[];
   /** The changes that were made on the host, outside Conn3x, since the last apply. */
@@ -53,7 +57,7 @@ export interface ObjectComparison {
   readonly touchesHost: boolean;
 }
 
-const noDifference: ObjectComparison = {
+const noDifference: ConfigEditsAndDrift = {
   edits: [],
   drift: [],
   indirectEdits: [],
@@ -62,7 +66,7 @@ const noDifference: ObjectComparison = {
   touchesHost: false,
 };
 
-function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
+function areFieldsEqual(a: ResourceAttributesAndBlocks, b: ResourceAttributesAndBlocks): boolean {
   for (const [name, value] of a) if (!valuesEqual(value, b.get(name)!)) return false;
   return true;
 }
@@ -71,7 +75,7 @@ function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
  * Compares a resource's planned values with its state to determine whether it needs an update, and whether that update
  * changes the host or only the state.
  */
-export function compareObjects(schema: BlockSchema, objects: ObjectComparisonInput): ObjectComparison {
+export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput): ConfigEditsAndDrift {
   const { prior, applied, planned, externallyManaged, writeOnlyEdits = [] } = objects;
   if (prior === applied && writeOnlyEdits.length === 0 && areFieldsEqual(planned, prior)) return noDifference;
   const visibleEdits = listComparableSettings(schema, objects).flatMap((name) => {
@@ -116,7 +120,7 @@ export function compareObjects(schema: BlockSchema, objects: ObjectComparisonInp
  */
 function findEquivalentEdits(
   schema: BlockSchema,
-  { prior, applied, planned, exact, sameSecrets = new Set() }: ObjectComparisonInput,
+  { prior, applied, planned, exact, sameSecrets = new Set() }: EditsAndDriftInput,
 ): ReadonlySet<string> {
   const names = attributeEntries(schema).flatMap(([name, attribute]) => {
     const [before, after] = [applied.get(name)!, planned.get(name)!];
@@ -137,10 +141,10 @@ function findEquivalentEdits(
 }
 
 const withPriorValues = (
-  planned: ObjectFields,
-  prior: ObjectFields,
+  planned: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks,
   equivalentEdits: ReadonlySet<string>,
-): ObjectFields =>
+): ResourceAttributesAndBlocks =>
   equivalentEdits.size === 0
     ? planned
     : new Map(
@@ -153,8 +157,8 @@ const withPriorValues = (
  */
 const hasDerivedAttributeChanged = (
   schema: BlockSchema,
-  applied: ObjectFields,
-  planned: ObjectFields,
+  applied: ResourceAttributesAndBlocks,
+  planned: ResourceAttributesAndBlocks,
 ): boolean =>
   attributeEntries(schema).some(
     ([name, attribute]) =>
@@ -170,7 +174,7 @@ const hasDerivedAttributeChanged = (
  */
 function listComparableSettings(
   schema: BlockSchema,
-  { config, externallyManaged }: ObjectComparisonInput,
+  { config, externallyManaged }: EditsAndDriftInput,
 ): readonly string[] {
   const attributes = attributeEntries(schema)
     .filter(
@@ -189,7 +193,7 @@ function listComparableSettings(
  */
 function findIndirectEdits(
   schema: BlockSchema,
-  { config, applied, planned, externallyManaged }: ObjectComparisonInput,
+  { config, applied, planned, externallyManaged }: EditsAndDriftInput,
   edits: readonly PropertyChange[],
 ): readonly Path[] {
   const edited = new Set(edits.map(({ path }) => getRootName(path)));

@@ -9,11 +9,11 @@ import { type AttributeSchema, attributeEntries, type BlockSchema } from "../val
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 
 /** A resource's attributes and nested blocks, keyed by name. The map has an entry for every name in the schema. */
-export type ObjectFields = ReadonlyMap<string, Value>;
+export type ResourceAttributesAndBlocks = ReadonlyMap<string, Value>;
 
 /** Returns the attributes and blocks of an object value, or undefined if the value is null. */
-export const getFields = (object: Value): ObjectFields | undefined =>
-  object.data instanceof Map ? (object.data as ObjectFields) : undefined;
+export const getFields = (object: Value): ResourceAttributesAndBlocks | undefined =>
+  object.data instanceof Map ? (object.data as ResourceAttributesAndBlocks) : undefined;
 
 /**
  * Computes the proposed value of every attribute and block, following the rules of the plugin protocol:
@@ -29,8 +29,8 @@ export const getFields = (object: Value): ObjectFields | undefined =>
  */
 export function proposeFields(
   schema: BlockSchema,
-  config: ObjectFields,
-  prior: ObjectFields | undefined,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks | undefined,
   isOnAnotherHost = false,
 ): Map<string, Value> {
   const proposed = new Map<string, Value>();

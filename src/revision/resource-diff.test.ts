@@ -4,7 +4,7 @@ import { at } from "../values/path.ts";
 import { fromPlain, type PlainObject } from "../values/plain-data.ts";
 import { type ResourceSchema, schemaType, string, stringMap } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { decide, decideDelete, type PlannableKind } from "./decide-instance-action.ts";
+import { decide, decideDelete, type PlannableResourceType } from "./decide-instance-action.ts";
 import type { ResourceDiff } from "./resource-diff.ts";
 
 const text = { description: "" };
@@ -33,7 +33,7 @@ function planned(
   config: PlainObject = { content: "new" },
   before = prior,
 ) {
-  const kind: PlannableKind = { type: "conn3x_test", role: "step", schema, plan };
+  const kind: PlannableResourceType = { type: "conn3x_test", role: "step", schema, plan };
   const outcome = decide(kind, { config: object(config), prior: before, lastApplied: before });
   const field = (name: string) => (outcome.planned.data as ReadonlyMap<string, Value>).get(name)!;
   return { ...outcome, value: (name: string) => (isUnknown(field(name)) ? "unknown" : field(name).data) };

@@ -10,7 +10,7 @@ import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/pla
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
+import { isEquivalentOnHost, type ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = UntypedAttributeDeclarations> = DeclaredAttributeName<S> | Path;
@@ -20,13 +20,13 @@ type UntypedAttributeDeclarations = Readonly<Record<string, Attribute<Plain>>>;
 
 type DeclaredAttributeName<S> = keyof S & string;
 
-type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
+type KnownAttributeValue<A> = (A extends Attribute<infer T> ? T : never) | null;
 
 /** The TypeScript type of the attribute named `T` in schema `S`. If `T` is a nested path, any value is possible. */
-type ValueAtPath<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
+type ValueAtPath<S, T> = T extends keyof S ? MaybeUnknown<KnownAttributeValue<S[T]>> : Plain;
 
 /** The TypeScript type of the attribute `T` in the state. Unlike a planned value, it can never be unknown. */
-type StoredValueAtPath<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
+type StoredValueAtPath<S, T> = T extends keyof S ? KnownAttributeValue<S[T]> : Plain;
 
 /** Thrown if a resource type's `plan` hook misuses {@link ResourceDiff}. It indicates a bug in that resource type. */
 class PlanLogicError extends Error {
@@ -44,10 +44,10 @@ export interface PlanHookResult {
 export interface ResourceDiffInput {
   readonly type: string;
   readonly schema: BlockSchema;
-  readonly config: ObjectFields;
-  readonly prior: ObjectFields | undefined;
+  readonly config: ResourceAttributesAndBlocks;
+  readonly prior: ResourceAttributesAndBlocks | undefined;
   /** The resource's attributes after the last apply. Unlike `prior`, they do not include later drift. */
-  readonly applied: ObjectFields | undefined;
+  readonly applied: ResourceAttributesAndBlocks | undefined;
   /** The settings whose drift is ignored. For these, `config` holds the current values from the host. */
   readonly externallyManaged: ReadonlySet<string>;
   /**
@@ -66,9 +66,9 @@ export interface ResourceDiffInput {
 export class ResourceDiff<S = UntypedAttributeDeclarations> {
   readonly #type: string;
   readonly #schema: BlockSchema;
-  readonly #config: ObjectFields;
-  readonly #prior: ObjectFields | undefined;
-  readonly #applied: ObjectFields | undefined;
+  readonly #config: ResourceAttributesAndBlocks;
+  readonly #prior: ResourceAttributesAndBlocks | undefined;
+  readonly #applied: ResourceAttributesAndBlocks | undefined;
   readonly #externallyManaged: ReadonlySet<string>;
   readonly #exact: ReadonlyMap<string, string> | undefined;
   readonly #planned: Map<string, Value>;
@@ -157,7 +157,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   }
 
   /** Sets the planned value of a computed attribute that the configuration leaves unset. */
-  setNew<N extends DeclaredAttributeName<S>>(name: N, value: MaybeUnknown<KnownValue<S[N]>>): void {
+  setNew<N extends DeclaredAttributeName<S>>(name: N, value: MaybeUnknown<KnownAttributeValue<S[N]>>): void {
     this.#planned.set(name, fromPlain(value as Plain, this.#writable(name).type));
   }
 
@@ -195,12 +195,12 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     return { planned: this.#planned, forced: this.#forced, diagnostics: this.#diagnostics };
   }
 
-  #plain(fields: ObjectFields, target: AttributePath): Plain {
+  #plain(fields: ResourceAttributesAndBlocks, target: AttributePath): Plain {
     const value = this.#value(fields, toPath(target));
     return value === undefined ? null : toPlain(value);
   }
 
-  #value(fields: ObjectFields, path: Path): Value | undefined {
+  #value(fields: ResourceAttributesAndBlocks, path: Path): Value | undefined {
     const [first, ...rest] = path;
     const name = first !== undefined && "attribute" in first ? first.attribute : undefined;
     const value = name === undefined ? undefined : fields.get(name);

@@ -15,7 +15,7 @@ import {
   stringMap,
 } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { decide, type PlannableKind } from "./decide-instance-action.ts";
+import { decide, type PlannableResourceType } from "./decide-instance-action.ts";
 
 const text = { description: "" };
 const ssh = {
@@ -43,7 +43,7 @@ const schema: ResourceSchema = {
   },
   blocks: { ssh },
 };
-const step: PlannableKind = {
+const step: PlannableResourceType = {
   type: "conn3x_test",
   role: "step",
   schema,
@@ -255,7 +255,7 @@ describe("an action's revision", () => {
     },
     blocks: { ssh },
   };
-  const kind: PlannableKind = {
+  const kind: PlannableResourceType = {
     type: "conn3x_test_action",
     role: "action",
     schema: handler,

@@ -7,7 +7,7 @@ import { isElements } from "../values/nested-values.ts";
 import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { getFields, type ObjectFields } from "./proposed-object.ts";
+import { getFields, type ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 /**
  * Returns a new value for a step's `revision` attribute, which triggers handlers. It consists of 16 random hexadecimal
@@ -20,7 +20,11 @@ export const generateRevision: () => string = customAlphabet("0123456789abcdef",
  * attributes (rules C2–C4). Settings declared with `hostEffect: false` are ignored. A missing block is treated as
  * empty.
  */
-export function touchesHost(schema: BlockSchema, before: ObjectFields, after: ObjectFields): boolean {
+export function touchesHost(
+  schema: BlockSchema,
+  before: ResourceAttributesAndBlocks,
+  after: ResourceAttributesAndBlocks,
+): boolean {
   for (const [name, attribute] of attributeEntries(schema)) {
     if (name === "revision" || attribute.hostEffect === false) continue;
     if (!valuesEqual(before.get(name)!, after.get(name)!)) return true;

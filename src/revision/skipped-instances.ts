@@ -8,21 +8,21 @@ import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import type { ObjectFields } from "./proposed-object.ts";
+import type { ResourceAttributesAndBlocks } from "./proposed-object.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
-export function isSkippedByCondition(config: ObjectFields): boolean | undefined {
+export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boolean | undefined {
   const when = config.get("when");
   if (when === undefined || isNull(when)) return false;
   return isUnknown(when) ? undefined : when.data === false;
 }
 
 /** Checks whether the last apply skipped this resource because its `when` condition was false. */
-export const wasSkipped = (stored: ObjectFields | undefined): boolean =>
+export const wasSkipped = (stored: ResourceAttributesAndBlocks | undefined): boolean =>
   stored?.get("skipped")?.data === true;
 
 /** Checks whether a resource in the state has ever been applied, rather than always skipped by `when = false`. */
-const wasApplied = (stored: ObjectFields | undefined): boolean =>
+const wasApplied = (stored: ResourceAttributesAndBlocks | undefined): boolean =>
   stored !== undefined && (!wasSkipped(stored) || stored.get("applied")?.data === true);
 
 /**
@@ -32,8 +32,8 @@ const wasApplied = (stored: ObjectFields | undefined): boolean =>
  */
 export function planSkippedFields(
   schema: BlockSchema,
-  config: ObjectFields,
-  prior: ObjectFields | undefined,
+  config: ResourceAttributesAndBlocks,
+  prior: ResourceAttributesAndBlocks | undefined,
 ): Map<string, Value> {
   const planned = new Map<string, Value>();
   for (const [name, attribute] of attributeEntries(schema)) {
@@ -54,7 +54,7 @@ export function planSkippedFields(
  * Returns the paths of the settings that were edited while an instance is skipped by `when = false`. Such edits update
  * only the state, not the host.
  */
-export const differingPaths = (before: ObjectFields, after: ObjectFields) =>
+export const differingPaths = (before: ResourceAttributesAndBlocks, after: ResourceAttributesAndBlocks) =>
   [...after].filter(([name, value]) => !valuesEqual(value, before.get(name)!)).map(([name]) => at(name));
 
 /**
@@ -63,7 +63,7 @@ export const differingPaths = (before: ObjectFields, after: ObjectFields) =>
  */
 export function planSkipAttributes(
   schema: BlockSchema,
-  config: ObjectFields,
+  config: ResourceAttributesAndBlocks,
   planned: Map<string, Value>,
 ): void {
   if (schema.attributes.skipped === undefined) return;

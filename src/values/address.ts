@@ -50,7 +50,7 @@ export function formatAddress({ modules, type, name, key }: InstanceAddress): st
 }
 
 /** The parts of a resource's address. */
-export interface ResourceName {
+export interface ParsedResourceAddress {
   /** The module address, such as `module.a["x"].module.b`. It is empty for the root module. */
   readonly module: string;
   /** The resource type, such as `conn3x_file`. */
@@ -64,7 +64,7 @@ export interface ResourceName {
  */
 export const instanceAddress = (resource: string, key: InstanceKey): string => withKey(resource, key);
 
-export const resourceAddress = ({ module, type, name }: ResourceName): string =>
+export const resourceAddress = ({ module, type, name }: ParsedResourceAddress): string =>
   inModule(module, `${type}.${name}`);
 
 /** Converts an address that is relative to a module into an absolute address. */
@@ -76,7 +76,7 @@ export const inModule = (module: string, address: string): string =>
  *
  * @param address must not have an instance key, because the address is split at its last two dots
  */
-export function splitResourceAddress(address: string): ResourceName {
+export function splitResourceAddress(address: string): ParsedResourceAddress {
   const name = address.lastIndexOf(".");
   const type = address.lastIndexOf(".", name - 1);
   return {

@@ -4,7 +4,7 @@
  */
 
 /** A function that computes the new permission bits of a file or directory from its current bits. */
-export type ModeChange = (bits: number, isDirectory: boolean) => number;
+export type FileModeTransform = (bits: number, isDirectory: boolean) => number;
 
 export const setIdBits = 0o6000;
 
@@ -30,7 +30,7 @@ const combineBits = (letters: string, table: PermissionBitsByLetter): number =>
   [...letters].reduce((bits, letter) => bits | (table[letter] ?? 0), 0);
 
 /** Parses an octal or symbolic mode. Returns undefined if the mode is invalid or, like `+x`, depends on the umask. */
-export function parseModeChange(text: string): ModeChange | undefined {
+export function parseModeChange(text: string): FileModeTransform | undefined {
   if (isOctalMode(text)) return () => Number.parseInt(text, 8);
   const clauses = text.split(",");
   if (!clauses.every((clause) => /^[ugoa]+(?:[-+=](?:[ugo]|[rwxXst]*))+$/.test(clause))) return undefined;
@@ -41,7 +41,7 @@ export function parseModeChange(text: string): ModeChange | undefined {
   return (bits, isDirectory) => changes.reduce((now, change) => change(now, isDirectory), bits);
 }
 
-function parseAction(affected: number, action: string): ModeChange {
+function parseAction(affected: number, action: string): FileModeTransform {
   const [operator, letters] = [action[0], action.slice(1)];
   const [named, shift] = [combineBits(letters, permissions), shifts[letters]];
   return (bits, isDirectory) => {
@@ -65,7 +65,7 @@ const everyMode = Array.from({ length: 0o1000 }, (_, bits) => bits);
  * Checks whether applying a mode twice has the same result as applying it once. For example, `u=g,g=o` is not
  * idempotent.
  */
-export const isIdempotent = (change: ModeChange): boolean =>
+export const isIdempotent = (change: FileModeTransform): boolean =>
   [false, true].every((isDirectory) =>
     everyMode.every((bits) => {
       const once = change(bits, isDirectory);

@@ -5,7 +5,7 @@ import type { Path } from "./path.ts";
 import type { Value, ValueMark } from "./value.ts";
 
 /** A path inside a value, and the marks (sensitive or ephemeral) that apply at that path. */
-export interface MarkedPath {
+export interface ValuePathWithMarks {
   readonly path: Path;
   readonly marks: ReadonlySet<ValueMark>;
 }
@@ -31,18 +31,21 @@ export function unmark(value: Value): Value {
  * Removes the sensitive and ephemeral marks at every depth and returns their paths, so that `markPaths` can restore
  * them.
  */
-export function unmarkDeep(value: Value): { readonly value: Value; readonly paths: readonly MarkedPath[] } {
-  const paths: MarkedPath[] = [];
+export function unmarkDeep(value: Value): {
+  readonly value: Value;
+  readonly paths: readonly ValuePathWithMarks[];
+} {
+  const paths: ValuePathWithMarks[] = [];
   return { value: strip(value, [], paths), paths };
 }
 
-function strip(value: Value, path: Path, found: MarkedPath[]): Value {
+function strip(value: Value, path: Path, found: ValuePathWithMarks[]): Value {
   if (value.marks !== undefined && value.marks.size > 0) found.push({ path, marks: value.marks });
   return rebuild(unmark(value), (child, step) => strip(child, [...path, step], found));
 }
 
 /** Marks the given paths in a value as sensitive or ephemeral. Paths that do not exist are ignored. */
-export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
+export function markPaths(value: Value, paths: readonly ValuePathWithMarks[]): Value {
   return paths.reduce(
     (marked, { path, marks }) => setPath(marked, path, (inner) => withMarks(inner, marks)),
     value,

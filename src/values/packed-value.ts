@@ -7,14 +7,14 @@ import { isEntries } from "./nested-values.ts";
 import type { Type } from "./type.ts";
 import type { Value } from "./value.ts";
 
-interface PackedObject {
+interface CompactObjectValue {
   readonly type: Type;
   readonly names: readonly string[];
   readonly values: readonly Value[];
 }
 
 /** The result of {@link pack}: either a compact object or a value that was left unchanged. */
-export type PackedValue = Value | PackedObject;
+export type PackedValue = Value | CompactObjectValue;
 
 /**
  * Caches the most recent list of attribute names for each type, so that objects with the same attribute order can share

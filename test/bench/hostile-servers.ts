@@ -3,7 +3,7 @@
  */
 import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
-import type { Login } from "../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import {
@@ -28,7 +28,7 @@ export async function hostileServersBench(): Promise<void> {
 
 const secondsSince = (start: number): number => (performance.now() - start) / 1000;
 
-async function measureAttack(attacker: Attacker, healthy: Login): Promise<void> {
+async function measureAttack(attacker: Attacker, healthy: SshLoginSettings): Promise<void> {
   console.log(`A server that ${attacker.does}`);
   const hostile = await startHostileServer(attacker);
   const pools = requests.map(() => createSessionPool({ reading: phaseTimeout }));

@@ -3,7 +3,7 @@
  * They support only the queries of the `file` kind.
  */
 import { createHash } from "node:crypto";
-import type { Login } from "../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import type { CommandResult, Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { noAccess } from "../../src/host/ssh/testing/no-access.ts";
 
@@ -27,7 +27,7 @@ export function simulatedHosts(
 ): SimulatedHosts {
   const sessions = new Map<string, Session>();
   let questions = 0;
-  const open = (login: Login): Session => {
+  const open = (login: SshLoginSettings): Session => {
     const files = new Map<string, SimulatedFile>();
     const fileAt = (path: string): SimulatedFile | undefined => {
       const known = files.get(path);

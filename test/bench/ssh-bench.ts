@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
-import type { Login } from "../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
@@ -50,7 +50,7 @@ export async function sshBench(): Promise<void> {
   const lab = await openLab({ name: "bench-ssh" });
   try {
     const [host] = (await lab.up(["web1"])) as [LabHost];
-    const login: Partial<Login> = {
+    const login: Partial<SshLoginSettings> = {
       user: "deploy",
       privateKeyFile: lab.keyFile,
       hostKey: host.hostKey,
@@ -85,7 +85,7 @@ const row = ({ elapsed, sent, received, processes }: Cost): string =>
 
 async function measureSteps(
   host: LabHost,
-  login: Partial<Login>,
+  login: Partial<SshLoginSettings>,
   roundTrip: number,
   steps: readonly Step[],
 ): Promise<readonly Cost[]> {
@@ -174,7 +174,7 @@ async function countingRelay(target: LabHost, roundTrip: number) {
 async function manySessions(count: number): Promise<void> {
   const child = fork(__filename, ["ssh-host"], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
   try {
-    const [login] = (await once(child, "message")) as [Partial<Login> & { address: string }];
+    const [login] = (await once(child, "message")) as [Partial<SshLoginSettings> & { address: string }];
     const pool = createSessionPool();
     global.gc?.();
     const before = process.memoryUsage().rss;

@@ -13,7 +13,7 @@ import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../src/engine/apply-outcome.ts";
 import type { Event } from "../../src/engine/event.ts";
 import type { Plan } from "../../src/engine/plan.ts";
-import { type PlanApplyRun, startRun } from "../../src/engine/run.ts";
+import { type RunAwaitingApply, startRun } from "../../src/engine/run.ts";
 import type { RunFilterOptions } from "../../src/engine/select/selection-options.ts";
 import { lockPath } from "../../src/engine/state/lock.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
@@ -68,7 +68,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
     circuit: string,
     more: FixtureRunOptions,
     provider: Provider,
-  ): Promise<PlanApplyRun> => {
+  ): Promise<RunAwaitingApply> => {
     writeFileSync(join(directory, "web.circuit.hcl"), circuitText(host, directory, circuit, more));
     const configuration = await loadConfiguration(directory, { kinds });
     throwOnErrors(configuration.diagnostics);
@@ -93,7 +93,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
   const withRun = async <T>(
     circuit: string,
     more: FixtureRunOptions,
-    work: (run: PlanApplyRun, plan: Plan) => Promise<T>,
+    work: (run: RunAwaitingApply, plan: Plan) => Promise<T>,
   ): Promise<T> => {
     const provider = createProvider({ sessions: createSessionPool() });
     try {

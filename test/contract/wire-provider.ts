@@ -23,7 +23,7 @@ import { fromWireValue, toWireValue } from "../../provider/wire/values.ts";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
+import type { ProviderUnderTest } from "../../src/sdk/testing/harness.ts";
 import { deriveAction } from "../../src/sdk/testing/provider-response-assertions.ts";
 import type { Path } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
@@ -36,7 +36,7 @@ const toWire = (value: Value, type: string) => toWireValue(value, getResourceTyp
  * Starts and configures a provider process.
  * @param program the path of the bundled provider
  */
-export async function openWireProvider(program: string): Promise<ContractProvider> {
+export async function openWireProvider(program: string): Promise<ProviderUnderTest> {
   const { client, exited } = await startProvider(program);
   const settings = schemaType(providerSchema.provider);
   const begin = async () => {

@@ -12,7 +12,7 @@ import { loadConfiguration } from "../../src/compiler/source/load-configuration.
 import { createProvider } from "../../src/core/create-provider.ts";
 import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";
-import { type PlanApplyRun, startRun } from "../../src/engine/run.ts";
+import { type RunAwaitingApply, startRun } from "../../src/engine/run.ts";
 import { keepHeapSmall } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";
@@ -52,7 +52,7 @@ async function main([phase, engine = "embedded", directory = "."]: readonly stri
 }
 
 interface TimedPlan {
-  readonly run: PlanApplyRun;
+  readonly run: RunAwaitingApply;
   readonly time: number;
   readonly sessions: LocalSessions;
 }

@@ -62,7 +62,7 @@ export interface AnalyzablePlan {
  * Converts a plan to the JSON that analyzers receive. Resource changes can be converted while planning is still in
  * progress.
  */
-export class AnalyzerInput {
+export class AnalyzerInputBuilder {
   readonly mode: Snapshot["conn3x"]["mode"];
   /**
    * Evaluates an expression in the root module, and records sensitive parts of the result so that they are masked in

@@ -14,17 +14,17 @@ import type { RuleDescription, Violation } from "../analyzer.ts";
 import {
   type AnalysisRequest,
   AnalyzerError,
+  type GenericAnalyzerRule,
   type LoadedAnalyzer,
   listRuleCalls,
   type RuleViolation,
-  type RuleWithResultType,
 } from "../loaded-analyzer.ts";
 import { runWithTimeout } from "../timeouts.ts";
 import { toCelInstance, toCelObject, toCelValue } from "./cel-input.ts";
 import type { CelInput, CelProgram } from "./cel-library.ts";
 import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./validation.ts";
 
-interface CelPolicyDefinition extends RuleDescription {
+interface CelRuleDefinition extends RuleDescription {
   readonly scope?: "resource" | "removal" | "deployment";
   readonly types?: readonly string[];
   readonly match?: string;
@@ -67,7 +67,7 @@ export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   const document = parseOrThrow("The policy file is not valid YAML", () =>
     parse(source, { logLevel: "error" }),
   );
-  const policies = validateRules<CelPolicyDefinition>(asObject(document).rules, fields);
+  const policies = validateRules<CelRuleDefinition>(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
   const rules = policies.map((policy) => createCelRule(policy, compilePolicy(policy, compileCel)));
   return {
@@ -76,7 +76,7 @@ export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   };
 }
 
-type CelRule = RuleWithResultType<readonly Violation[]>;
+type CelRule = GenericAnalyzerRule<readonly Violation[]>;
 
 const evaluateRules = (rules: readonly CelRule[], request: AnalysisRequest): readonly RuleViolation[] =>
   [...listRuleCalls(rules, request)].flatMap(({ run, complete, failure }) => {
@@ -91,7 +91,7 @@ const evaluateRules = (rules: readonly CelRule[], request: AnalysisRequest): rea
  * Rejects `has()` tests on attributes that do not exist. CEL evaluates `has(after.onwer)` to false without an error, so
  * the typo would silently disable the rule.
  */
-function checkPresenceTests({ id, types, match = "", expression }: CelPolicyDefinition): void {
+function checkPresenceTests({ id, types, match = "", expression }: CelRuleDefinition): void {
   const schemas = types?.map((type) => providerSchema.resources.get(type));
   if (schemas === undefined || schemas.includes(undefined)) return;
   const known = schemas.flatMap((schema) => Object.keys({ ...schema?.attributes, ...schema?.blocks }));
@@ -115,11 +115,11 @@ function parseOrThrow<T>(failure: string, parse: () => T): T {
  *
  * @param bind creates the CEL variables. Reading an unknown value from one of them must call `onUnknown`.
  */
-type PolicyEvaluator = (
+type CelRuleEvaluator = (
   bind: (onUnknown: (name: string) => void) => Record<string, CelInput>,
 ) => readonly Violation[];
 
-function createCelRule(policy: CelPolicyDefinition, check: PolicyEvaluator): CelRule {
+function createCelRule(policy: CelRuleDefinition, check: CelRuleEvaluator): CelRule {
   const { scope = "resource", types } = policy;
   if (scope === "deployment")
     return {
@@ -150,7 +150,7 @@ function createCelRule(policy: CelPolicyDefinition, check: PolicyEvaluator): Cel
   };
 }
 
-function compilePolicy(policy: CelPolicyDefinition, compile: (text: string) => CelProgram): PolicyEvaluator {
+function compilePolicy(policy: CelRuleDefinition, compile: (text: string) => CelProgram): CelRuleEvaluator {
   const { id, description, message = `${description}.`, fieldPath, onUnknown = "warn" } = policy;
   const program = (field: "match" | "expression" | "messageExpression"): CelProgram =>
     parseOrThrow(`The "${field}" field of rule "${id}" is not a valid CEL expression`, () =>

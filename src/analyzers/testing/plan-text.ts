@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { buildStaticPlan, type Plan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { AnalyzerInput } from "../input/analyzer-input.ts";
+import { AnalyzerInputBuilder } from "../input/analyzer-input.ts";
 import { compileText } from "./lint-text.ts";
 
 /**
@@ -25,5 +25,5 @@ export function planText(text: string, edit = (plan: Plan) => plan) {
 
 export function buildTestDeployment(text: string, edit?: (plan: Plan) => Plan) {
   const plan = planText(text, edit);
-  return new AnalyzerInput(compileText(text), plan).buildDeployment(plan);
+  return new AnalyzerInputBuilder(compileText(text), plan).buildDeployment(plan);
 }

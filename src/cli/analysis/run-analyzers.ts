@@ -3,7 +3,7 @@
  * embedded engine, OpenTofu and Terraform.
  */
 
-import { type LoadedAnalyzerSet, openAnalyzers } from "../../analyzers/analyze.ts";
+import { type LoadedAnalyzers, openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import {
   createFailedAnalysis,
@@ -33,7 +33,7 @@ export async function withAnalyzers(
   view: RunOutputView,
   run: (
     accepts: (planned: { readonly plan: Plan; readonly interrupts: InterruptController }) => Promise<boolean>,
-    onPlanned: LoadedAnalyzerSet["onPlanned"],
+    onPlanned: LoadedAnalyzers["onPlanned"],
   ) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration } = source;

@@ -298,10 +298,10 @@ export type InteractiveInputOption = typeof input;
 export type LockOption = (typeof lockOptions)[number];
 export type EngineOption = typeof stateEngine;
 /** The options shared by all commands that connect to hosts. */
-export type LoginOption = typeof askBecomePass | HostLogOption;
+export type HostConnectionOption = typeof askBecomePass | HostLogOption;
 export type HostLogOption = (typeof hostLogOptions)[number];
 export type RunSessionOption = (typeof sessionOptions)[number];
 export type PlanDisplayOption = (typeof planDisplayOptions)[number];
-export type SelectionOption = (typeof selectionOptions)[number];
+export type TargetingOption = (typeof selectionOptions)[number];
 export type RunOption = (typeof runOptions)[number];
 export type PlanModeOption = (typeof planModes)[number];

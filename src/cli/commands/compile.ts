@@ -9,13 +9,13 @@ import {
   type Configuration,
   checkOutputs,
   collectConfigurations,
-  type DirectoryGeneratedFiles,
   emitHcl,
   emitJson,
   emitTree,
   findEmbeddedOnlyFeatures,
   type GeneratedFileAction,
   type GeneratedFileChanges,
+  type GeneratedFilesInDirectory,
   loadConfiguration,
   planOutputs,
   relocateHeaderSource,
@@ -88,7 +88,7 @@ function validateCircuitHosts(configuration: Configuration): readonly Diagnostic
  * Allows Conn3x to write compiled files to module directories such as `../modules/web` when the project is not in a Git
  * repository. Inside a repository, Conn3x may already write anywhere in the working tree.
  */
-function grantModulesWithoutRepository(outputs: readonly DirectoryGeneratedFiles[]): void {
+function grantModulesWithoutRepository(outputs: readonly GeneratedFilesInDirectory[]): void {
   if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;
   for (const { directory } of outputs.filter((one) => one.directory.startsWith(".."))) {
     try {
@@ -105,7 +105,7 @@ function grantModulesWithoutRepository(outputs: readonly DirectoryGeneratedFiles
  * @param base the output directory that corresponds to the root of the configuration
  */
 async function writeOrCheckOutputs(
-  { directory, outputs }: DirectoryGeneratedFiles,
+  { directory, outputs }: GeneratedFilesInDirectory,
   base: string,
   check: boolean,
 ): Promise<GeneratedFileChanges> {

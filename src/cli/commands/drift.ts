@@ -9,10 +9,10 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   driftDisplayOptions,
   EngineOption,
+  HostConnectionOption,
   json,
-  LoginOption,
-  SelectionOption,
   StateOption,
+  TargetingOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getSelectionNames, toProject } from "../engine-requests.ts";
@@ -23,13 +23,13 @@ import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
 import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
-import { type ReportBuilderSetter, withDocument } from "../terminal/report-output.ts";
+import { type ReportBuilderRegistrar, withDocument } from "../terminal/report-output.ts";
 
 type DriftOption =
   | StateOption
   | EngineOption
-  | LoginOption
-  | SelectionOption
+  | HostConnectionOption
+  | TargetingOption
   | typeof json
   | (typeof driftDisplayOptions)[number];
 
@@ -42,7 +42,7 @@ export const runDrift = (context: CommandContext<DriftOption>): Promise<ExitCode
 
 async function showDrift(
   context: CommandContext<DriftOption>,
-  publish: ReportBuilderSetter,
+  publish: ReportBuilderRegistrar,
 ): Promise<ExitCode> {
   const { terminal, options, engine } = context;
   const json = options.flag("json");

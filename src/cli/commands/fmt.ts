@@ -25,7 +25,7 @@ type FmtOption = BooleanOptionSpec<"check" | "diff" | "list" | "recursive" | "wr
 /** Matches `*.circuit.hcl` files and all file types that `tofu fmt` formats. */
 const formattableFilePattern = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
 
-interface FmtCommandState {
+interface FmtRunContext {
   readonly context: CommandContext<FmtOption>;
   readonly problems: Diagnostic[];
   changed: boolean;
@@ -33,7 +33,7 @@ interface FmtCommandState {
 
 export async function runFmt(context: CommandContext<FmtOption>): Promise<ExitCode> {
   const { terminal, options, args } = context;
-  const work: FmtCommandState = { context, problems: [], changed: false };
+  const work: FmtRunContext = { context, problems: [], changed: false };
   for (const path of args.length === 0 ? ["."] : args) {
     if (path === "-") formatInput(work);
     else if (isPermitted(path, work, () => grantAccess(path, "write", "directory")))
@@ -49,7 +49,7 @@ export async function runFmt(context: CommandContext<FmtOption>): Promise<ExitCo
  * Calls `check` and returns whether the file may be formatted. A symbolic link that points outside the permitted
  * directories is skipped with a warning rather than an error, because projects often symlink shared files.
  */
-function isPermitted(path: string, { problems }: FmtCommandState, check: () => void): boolean {
+function isPermitted(path: string, { problems }: FmtRunContext, check: () => void): boolean {
   try {
     check();
     return true;
@@ -97,7 +97,7 @@ function listFormattableFiles(path: string, recursive: boolean, problems: Diagno
   }
 }
 
-function formatFile(path: string, work: FmtCommandState): void {
+function formatFile(path: string, work: FmtRunContext): void {
   const { terminal, options } = work.context;
   // Check access before reading the file, because `-diff` and syntax errors could leak the contents of a file outside
   // the project. Only regular files need the check, since reading anything else fails anyway.
@@ -126,7 +126,7 @@ function formatFile(path: string, work: FmtCommandState): void {
 }
 
 /** Formats standard input and writes the result to standard output. */
-function formatInput(work: FmtCommandState): void {
+function formatInput(work: FmtRunContext): void {
   const { terminal, options } = work.context;
   const text = readUtf8(0, work);
   const canonical = text === undefined ? undefined : formatIfValid("<stdin>", text, work);
@@ -136,7 +136,7 @@ function formatInput(work: FmtCommandState): void {
   else if (!options.flag("check")) terminal.data(canonical);
 }
 
-function formatIfValid(name: string, text: string, { problems }: FmtCommandState): string | undefined {
+function formatIfValid(name: string, text: string, { problems }: FmtRunContext): string | undefined {
   const { diagnostics } = parseFile(new SourceFile(name, text));
   if (!hasErrors(diagnostics)) return formatText(text);
   problems.push(...diagnostics);
@@ -149,7 +149,7 @@ function formatIfValid(name: string, text: string, { problems }: FmtCommandState
  */
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-function readUtf8(path: string | 0, { problems }: FmtCommandState): string | undefined {
+function readUtf8(path: string | 0, { problems }: FmtRunContext): string | undefined {
   try {
     return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
   } catch (error) {

@@ -1,7 +1,7 @@
 /** @module Implements `conn3x graph`, which prints the resource dependency graph. */
 import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { buildResourceGraph, type GraphNode } from "../../engine/index.ts";
+import { buildResourceGraph, type ResourceGraphNode } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
@@ -17,7 +17,7 @@ export async function runGraph({ terminal }: CommandContext): Promise<ExitCode> 
 }
 
 /** Formats the graph in Graphviz's DOT language. Each edge points from a resource to one of its dependencies. */
-function formatDot(graph: ReadonlyMap<string, GraphNode>): string {
+function formatDot(graph: ReadonlyMap<string, ResourceGraphNode>): string {
   const nodes = [...graph].map(
     ([address, { subject }]) => `  ${quoteDotId(address)} [label=${quoteDotId(displayName(subject))}];\n`,
   );

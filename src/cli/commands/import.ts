@@ -4,9 +4,9 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   EngineOption,
+  HostConnectionOption,
   InteractiveInputOption,
   LockOption,
-  LoginOption,
   StateOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
@@ -15,7 +15,7 @@ import { preparePoolOptions, withSessions } from "../ssh-sessions.ts";
 import { createReporter } from "../terminal/diagnostic-reporter.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 
-type ImportOption = StateOption | EngineOption | LockOption | LoginOption | InteractiveInputOption;
+type ImportOption = StateOption | EngineOption | LockOption | HostConnectionOption | InteractiveInputOption;
 
 export async function runImport(context: CommandContext<ImportOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;

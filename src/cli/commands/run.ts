@@ -10,7 +10,7 @@ import type {
   RepeatableOptionSpec,
   SingleValueOptionSpec,
 } from "../command-line/option.ts";
-import type { LoginOption } from "../command-line/shared-options.ts";
+import type { HostConnectionOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
 import { createWarningHandler, preparePoolOptions } from "../ssh-sessions.ts";
@@ -18,7 +18,7 @@ import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 
 type AdHocCommandOption =
-  | LoginOption
+  | HostConnectionOption
   | RepeatableOptionSpec<"circuit" | "limit">
   | SingleValueOptionSpec<"parallelism">
   | BooleanOptionSpec<"json">;

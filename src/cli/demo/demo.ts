@@ -12,7 +12,7 @@ import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
 
 /** The terminal output and command runner that the demo uses. */
-export interface DemoRuntime {
+export interface DemoTerminalAndRunner {
   out(text: string): void;
   readonly colors: Colors;
   /** A signal that is aborted when standard output is closed. */
@@ -31,7 +31,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /**
  * Runs the demo and returns its exit code. The temporary host and files are removed even if the user presses Ctrl-C.
  */
-export async function runWalkthrough(stage: DemoRuntime): Promise<0 | 1> {
+export async function runWalkthrough(stage: DemoTerminalAndRunner): Promise<0 | 1> {
   const before = process.cwd();
   const host = await startDemoHost({ units: ["web.service"] });
   const directory = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-work-")));
@@ -71,7 +71,7 @@ export async function runWalkthrough(stage: DemoRuntime): Promise<0 | 1> {
 }
 
 interface DemoContext {
-  readonly stage: DemoRuntime;
+  readonly stage: DemoTerminalAndRunner;
   readonly host: DemoHost;
   readonly directory: string;
   readonly shell: DemoShell;
@@ -208,7 +208,7 @@ function printHeading(
   stage.out(`\n${stage.colors.cyan(stage.colors.bold(`${number}. ${title}`))}\n   ${explanation}\n`);
 }
 
-const printCommand = ({ out, colors }: DemoRuntime, command: string, where = ""): void =>
+const printCommand = ({ out, colors }: DemoTerminalAndRunner, command: string, where = ""): void =>
   out(`\n${colors.dim(`${where}$`)} ${colors.bold(command)}\n`);
 
 const indent = (text: string): string => text.replace(/^(?=.)/gm, "  ");

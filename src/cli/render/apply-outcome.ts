@@ -14,8 +14,8 @@ import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { formatNameList } from "./change-description.ts";
-import type { ChangeResult } from "./circuits/apply-results.ts";
-import { type HostResults, summarizeHostResults } from "./circuits/host-results.ts";
+import type { AppliedChangeResult } from "./circuits/apply-results.ts";
+import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { describeSkippedHosts } from "./circuits/run-scope.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { hasNoHostObject } from "./plan.ts";
@@ -25,7 +25,7 @@ export interface ApplyOutcomeRenderOptions {
   readonly colors: Colors;
   readonly width: number;
   /** The result of each change. If it is omitted, the summary counts resource actions instead. */
-  readonly results?: readonly ChangeResult[];
+  readonly results?: readonly AppliedChangeResult[];
   /** The format in which the plan was shown. Defaults to `circuits`. */
   readonly format?: "circuits" | "resources";
 }
@@ -108,7 +108,7 @@ function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
  * Returns a sentence such as ` 2 failures were ignored: warm on web1 and web2.`, or an empty string if no failure was
  * ignored.
  */
-function ignoredText(results: readonly ChangeResult[]): string {
+function ignoredText(results: readonly AppliedChangeResult[]): string {
   const ignored = results.flatMap(({ status, change }) => (status === "ignored" ? [change] : []));
   if (ignored.length === 0) return "";
   const steps = [...groupBy(ignored, (change) => formatMemberList([change]))].map(
@@ -148,7 +148,7 @@ export function renderPendingHandlerAdvice(
 function renderPendingHandlerNotice(
   { changes }: Plan,
   { failed, notDone }: ApplyOutcome,
-  notStarted: HostResults["notStarted"],
+  notStarted: HostApplyResults["notStarted"],
 ): string {
   const missing = new Set([...failed.map(({ address }) => address), ...notDone]);
   const pending = changes.filter(
@@ -167,19 +167,19 @@ function renderPendingHandlerNotice(
   return `\nHandlers that ${outcome} remain pending and will run during the next apply.\n`;
 }
 
-interface FailureRow {
+interface FailureTableRow {
   readonly host: string;
   readonly step: string;
   readonly reason: string;
   readonly notDone: string;
 }
 
-const heading: FailureRow = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT APPLIED" };
+const heading: FailureTableRow = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT APPLIED" };
 
 function failureTable(
   plan: Plan,
   { failed, notDone }: ApplyOutcome,
-  notStarted: HostResults["notStarted"],
+  notStarted: HostApplyResults["notStarted"],
   width: number,
 ): string {
   if (failed.length === 0) return "";
@@ -190,7 +190,7 @@ function failureTable(
   const missed = plan.changes.filter(({ address }) => missing.has(address));
   const reported = new Set<string | undefined>();
   const name = createStepNamer(plan.changes);
-  const rows = inOrder.map((instance): FailureRow => {
+  const rows = inOrder.map((instance): FailureTableRow => {
     // If a host has several failures, list its unapplied steps only next to the first failure.
     const first = !reported.has(instance.host);
     reported.add(instance.host);
@@ -225,7 +225,10 @@ function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string
  * Lists the steps that were not applied on hosts where nothing failed, for example because a failure on another host
  * stopped the run. Hosts with the same list of steps share one line.
  */
-function describeUnappliedElsewhere(missed: readonly PlannedChange[], name: StepNamer): readonly string[] {
+function describeUnappliedElsewhere(
+  missed: readonly PlannedChange[],
+  name: StepNameFormatter,
+): readonly string[] {
   const changesByHost = groupBy(missed, ({ host }) => host);
   const lacking = [...changesByHost].flatMap(([host, changes]) =>
     host === undefined ? [] : [{ host: sanitizeText(host), members: formatMemberList(changes, name) }],
@@ -240,13 +243,13 @@ function describeUnappliedElsewhere(missed: readonly PlannedChange[], name: Step
   ];
 }
 
-type StepNamer = (step: string, change: PlannedChange | undefined) => string;
+type StepNameFormatter = (step: string, change: PlannedChange | undefined) => string;
 
 /**
  * Returns a function that names steps unambiguously. The name includes the circuit if the plan has several circuits, and
  * a handler that shares its name with a step gets a suffix, as in the plan.
  */
-function createStepNamer(changes: readonly PlannedChange[]): StepNamer {
+function createStepNamer(changes: readonly PlannedChange[]): StepNameFormatter {
   // Instances of one circuit in different modules are already distinguished by the module path.
   const circuits = new Set(changes.flatMap(({ circuit }) => circuit?.split(".").at(-1) ?? []));
   const key = ({ circuit, member }: PlannedChange): string => `${circuit} ${member}`;
@@ -263,7 +266,7 @@ function createStepNamer(changes: readonly PlannedChange[]): StepNamer {
 
 const formatMemberList = (
   changes: readonly PlannedChange[],
-  name: StepNamer = (step, change) => withModule(step, change?.circuit),
+  name: StepNameFormatter = (step, change) => withModule(step, change?.circuit),
 ): string =>
   formatNameList([
     ...new Set(
@@ -275,8 +278,8 @@ const createFailureRow = (
   { address, host, member, reason }: FailedInstance,
   change: PlannedChange | undefined,
   missed: readonly PlannedChange[],
-  name: StepNamer,
-): FailureRow => ({
+  name: StepNameFormatter,
+): FailureTableRow => ({
   host: sanitizeText(host ?? "-"),
   step: sanitizeText(member === undefined ? address : name(withKey(member, change?.ownKey), change)),
   reason: sanitizeText(reason).replaceAll("\n", " "),
@@ -294,8 +297,8 @@ const withModule = (step: string, circuit = ""): string =>
  * Formats the table of failed steps. If the REASON column is too wide for the terminal, each reason is printed below
  * its row instead.
  */
-function layOutTable(rows: readonly FailureRow[], width: number): string {
-  const widest = (column: keyof FailureRow): number =>
+function layOutTable(rows: readonly FailureTableRow[], width: number): string {
+  const widest = (column: keyof FailureTableRow): number =>
     Math.max(...rows.map((row) => displayWidth(row[column])));
   const [host, step, notDone] = [widest("host"), widest("step"), widest("notDone")];
   const room = width - 2 - host - 2 - step - 2 - 2 - notDone;

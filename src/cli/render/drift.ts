@@ -9,12 +9,12 @@ import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import { type CircuitSectionOptions, renderSections } from "./circuits/circuit-sections.ts";
+import { type PlanSectionRenderOptions, renderSections } from "./circuits/circuit-sections.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import {
+  type DescribedInstanceList,
   describeUnchanged,
-  type InstanceChangeList,
-  type InstanceDescription,
+  type InstanceDisplayDetails,
 } from "./circuits/row-grouping.ts";
 import { describeCoverage } from "./circuits/run-scope.ts";
 import {
@@ -59,18 +59,18 @@ function getDriftMode({ before }: PlannedChange): DriftMode {
 }
 
 /** Renders the drifted instances of a `refresh-only` plan, followed by the summary line. */
-export function renderDrift(plan: Plan, options: CircuitSectionOptions): string {
+export function renderDrift(plan: Plan, options: PlanSectionRenderOptions): string {
   const summary = driftSummary(plan, findDriftedInstances(plan.changes), options.colors);
   return `${renderSections(createDriftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
 }
 
-export const createDriftListing = (changes: readonly PlannedChange[]): InstanceChangeList => ({
+export const createDriftListing = (changes: readonly PlannedChange[]): DescribedInstanceList => ({
   changes,
   describe: describeDrift,
   verb: "drifted",
 });
 
-function describeDrift(change: PlannedChange, expand: boolean): InstanceDescription {
+function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayDetails {
   const [drifted] = findDriftedInstances([change]);
   if (drifted === undefined) return describeUnchanged(change);
   if (drifted.missing)

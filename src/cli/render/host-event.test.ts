@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { HostEvent } from "../../host/ssh/trace/host-event.ts";
+import type { HostLogEvent } from "../../host/ssh/trace/host-event.ts";
 import { hostEventLine, hostEventText } from "./host-event.ts";
 
 const at = new Date("2026-01-02T03:04:05.678Z");
@@ -7,7 +7,7 @@ const host = "web1";
 const requestEvent = { host, kind: "asked", id: 3, request: "facts", text: "\nstat /srv\nls\n" } as const;
 const responseEvent = { host, kind: "answered", id: 3, request: "facts", milliseconds: 20.5 } as const;
 
-const events: readonly [HostEvent, string, string][] = [
+const events: readonly [HostLogEvent, string, string][] = [
   [
     { host, kind: "connecting", address: "192.0.2.1", port: 22, user: "deploy" },
     "connecting to 192.0.2.1 port 22 as deploy",

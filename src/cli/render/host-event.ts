@@ -1,6 +1,6 @@
 /** @module Formats connection events as text, either in full for `-log` or as a single line for `-v`. */
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
+import type { HostLogEvent, HostRequestLogEvent, HostResponseLogEvent } from "../../host/ssh/index.ts";
 
 /** The maximum number of characters of a script or its output that a `-v` line shows. */
 const maxExcerptLength = 120;
@@ -9,12 +9,12 @@ const maxExcerptLength = 120;
  * Formats an event as a timestamped `-log` entry that ends with a newline. Multi-line content is indented below the
  * first line.
  */
-export function hostEventText(event: HostEvent, at: Date): string {
+export function hostEventText(event: HostLogEvent, at: Date): string {
   const [first, ...more] = fullLines(event);
   return [`${at.toISOString()}  ${first}`, ...more].map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-function fullLines(event: HostEvent): readonly string[] {
+function fullLines(event: HostLogEvent): readonly string[] {
   switch (event.kind) {
     case "asked":
       return [`${formatRequestTitle(event)}:`, ...indentBlock(event.text)];
@@ -47,7 +47,7 @@ const indentLine = (line: string): string => `    ${line}`;
  * Formats an event as a `-v` line, such as `web1: #3 facts finished after 0.021 s, status 0`, followed by a newline.
  * The output of a failed request is shown in full.
  */
-export function hostEventLine(event: HostEvent): string {
+export function hostEventLine(event: HostLogEvent): string {
   const lines = isLongFailure(event) ? fullLines(event) : [shortText(event)];
   return lines.map((line) => `${sanitizeLine(`${event.host}: `)}${line}\n`).join("");
 }
@@ -56,12 +56,12 @@ export function hostEventLine(event: HostEvent): string {
  * Checks whether a remote command failed with multi-line output. `-v` prints such output in full, because the error
  * message includes only the last few lines.
  */
-const isLongFailure = (event: HostEvent): boolean =>
+const isLongFailure = (event: HostLogEvent): boolean =>
   event.kind === "answered" &&
   (event.status ?? 0) !== 0 &&
   [event.stdout, event.stderr].some((text = "") => text.trim().includes("\n"));
 
-function shortText(event: HostEvent): string {
+function shortText(event: HostLogEvent): string {
   switch (event.kind) {
     case "asked":
       // For a built-in script, log its purpose, which is more informative than the first line of its code.
@@ -83,16 +83,18 @@ function truncateToLine(text: string): string {
   return line.length > maxExcerptLength ? `${line.slice(0, maxExcerptLength - 1)}…` : line;
 }
 
-const formatRequestTitle = ({ id, request, purpose }: RequestEvent): string =>
+const formatRequestTitle = ({ id, request, purpose }: HostRequestLogEvent): string =>
   `#${id} ${request}${purpose === undefined ? "" : ` to ${sanitizeLine(purpose)}`}`;
 
-function formatResponseTitle({ id, request, milliseconds, status, error }: ResponseEvent): string {
+function formatResponseTitle({ id, request, milliseconds, status, error }: HostResponseLogEvent): string {
   const outcome = error === undefined ? "finished" : "failed";
   const reported = status === undefined ? "" : `, status ${status}`;
   return `#${id} ${request} ${outcome} after ${formatSeconds(milliseconds)}${reported}`;
 }
 
-function describeConnectionEvent(event: Exclude<HostEvent, { readonly kind: "asked" | "answered" }>): string {
+function describeConnectionEvent(
+  event: Exclude<HostLogEvent, { readonly kind: "asked" | "answered" }>,
+): string {
   switch (event.kind) {
     case "connecting": {
       const { address, port, user, becomes } = event;

@@ -9,12 +9,12 @@ import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
-import type { ChangeResult } from "./circuits/apply-results.ts";
+import type { AppliedChangeResult } from "./circuits/apply-results.ts";
 import { stateAppearances } from "./circuits/display-states.ts";
 import {
   createPlanListing,
-  type InstanceChangeList,
-  type InstanceDescription,
+  type DescribedInstanceList,
+  type InstanceDisplayDetails,
 } from "./circuits/row-grouping.ts";
 import { renderRolloutOrder } from "./circuits/run-scope.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
@@ -34,7 +34,7 @@ export interface RunReport {
   readonly title: string;
   /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
-  readonly listing: InstanceChangeList;
+  readonly listing: DescribedInstanceList;
   /** Extra sections of preformatted text that follow the list of changes, such as "Outputs". */
   readonly appendices: readonly ReportAppendix[];
 }
@@ -79,7 +79,11 @@ const driftReport = (plan: Plan): RunReport => ({
   appendices: [],
 });
 
-export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly ChangeResult[]): RunReport {
+export function applyReport(
+  plan: Plan,
+  outcome: ApplyOutcome,
+  results: readonly AppliedChangeResult[],
+): RunReport {
   const { verdict, counts } = outcomeSummary(plan, outcome, { results });
   const summary = `${verdict} ${counts}`;
   if (plan.mode === "refresh-only") return { ...driftReport(plan), title: "Conn3x refresh", summary };
@@ -107,13 +111,13 @@ export const failureReport = (): RunReport => ({
 function resultListing(
   { changes }: Plan,
   outcome: ApplyOutcome,
-  results: readonly ChangeResult[],
-): InstanceChangeList {
+  results: readonly AppliedChangeResult[],
+): DescribedInstanceList {
   const planned = createPlanListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
   const reasons = new Map(outcome.failed.map(({ address, reason }) => [address, `failed: ${reason}`]));
   const problems = groupBy(outcome.diagnostics, ({ address }) => address);
-  const describe = (change: PlannedChange, expand: boolean): InstanceDescription => {
+  const describe = (change: PlannedChange, expand: boolean): InstanceDisplayDetails => {
     const { status, effect } = byChange.get(change)!;
     const description = planned.describe(change, expand);
     const state = status === "done" ? effect : status;

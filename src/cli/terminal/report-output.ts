@@ -19,7 +19,7 @@ type ReportFormatOptions = ParsedOptions<
  * A function that registers a callback to build the Markdown or HTML report. Each call replaces the previous callback.
  * The callback runs only if the user requested a report.
  */
-export type ReportBuilderSetter = (report: () => RunReport) => void;
+export type ReportBuilderRegistrar = (report: () => RunReport) => void;
 
 interface ReportOutputContext {
   readonly terminal: Terminal;
@@ -40,7 +40,7 @@ interface ReportOutputContext {
  */
 export async function withDocument(
   { terminal, options, acts = false, saves = false }: ReportOutputContext,
-  run: (terminal: Terminal, publish: ReportBuilderSetter) => Promise<ExitCode>,
+  run: (terminal: Terminal, publish: ReportBuilderRegistrar) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const format = options.value("format");
   const file = saves ? undefined : options.value("out");

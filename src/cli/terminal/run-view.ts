@@ -16,7 +16,7 @@ import type { ParsedOptions } from "../command-line/option.ts";
 import type { RunSessionOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
-import { ApplyRecorder } from "../render/circuits/apply-results.ts";
+import { ApplyEventRecorder } from "../render/circuits/apply-results.ts";
 import { renderPlan } from "../render/plan.ts";
 import {
   createRepeatedSkipDetector,
@@ -28,7 +28,7 @@ import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
 import { createReporter, type DeduplicatingDiagnosticReporter } from "./diagnostic-reporter.ts";
 import { openLiveDisplay } from "./progress-display.ts";
-import type { ReportBuilderSetter } from "./report-output.ts";
+import type { ReportBuilderRegistrar } from "./report-output.ts";
 import { reportStillRunning } from "./still-running-reporter.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -51,19 +51,19 @@ type RunViewContext = Pick<CommandContext<RunSessionOption>, "terminal" | "optio
  * Opens the JSON view if `-json` is set, and otherwise the text view.
  * @param publish receives the report of the plan, and later the report of the apply
  */
-export function openView(context: RunViewContext, publish: ReportBuilderSetter = () => {}): RunOutputView {
+export function openView(context: RunViewContext, publish: ReportBuilderRegistrar = () => {}): RunOutputView {
   return context.options.flag("json") ? openJsonView(context) : openTextView(context, publish);
 }
 
 function openTextView(
   { terminal: plain, options }: RunViewContext,
-  publish: ReportBuilderSetter,
+  publish: ReportBuilderRegistrar,
 ): RunOutputView {
   const live = openLiveDisplay(plain);
   const { terminal } = live;
   const compact = options.flag("compact-warnings");
   const report = createReporter(terminal, { compact });
-  const record = new ApplyRecorder();
+  const record = new ApplyEventRecorder();
   const effects = new Map<string, ChangeEffect>();
   let progress: ProgressOptions = { ...terminal, effects, format: getPlanFormat(options) };
   const isRepetition = createRepeatedSkipDetector();

@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SessionPoolOptions } from "../../host/ssh/index.ts";
 import type { ParsedOptions } from "../command-line/option.ts";
-import type { InteractiveInputOption, LoginOption } from "../command-line/shared-options.ts";
+import type { HostConnectionOption, InteractiveInputOption } from "../command-line/shared-options.ts";
 import { canPromptHidden, promptHidden } from "./hidden-input.ts";
 
 export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "becomePassword">;
@@ -14,7 +14,7 @@ export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "
  * @returns the options for `createSessionPool`, or an error if the password is empty or cannot be prompted for
  */
 export async function promptForSecrets(
-  options: ParsedOptions<LoginOption>,
+  options: ParsedOptions<HostConnectionOption>,
 ): Promise<PromptedSecrets | Diagnostic> {
   const canPrompt =
     canPromptHidden() && options.declaring<InteractiveInputOption>("input")?.flag("input") !== false;

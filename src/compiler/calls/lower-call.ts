@@ -10,7 +10,7 @@ import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../host
 import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
-import type { LoweringContext } from "../lower/step-or-handler.ts";
+import type { StepCompileContext } from "../lower/step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { ModuleCall } from "../model.ts";
 import { createCallScope, resolveForAllHosts } from "./call-scope.ts";
@@ -31,7 +31,7 @@ import {
 export function lowerCall(
   declared: ModuleCallDeclaration,
   dependsOn: readonly string[],
-  context: LoweringContext,
+  context: StepCompileContext,
 ): ModuleCall {
   const { circuit, facts, report } = context;
   const { name, call, forEach, runOnce, tags, allowances, engineArguments } = declared;
@@ -78,7 +78,7 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Syntax
 function buildCallValue(
   call: ModuleCallDeclaration,
   scope: CircuitNameScope,
-  context: LoweringContext,
+  context: StepCompileContext,
 ): Expression {
   const { circuit } = context;
   const build = buildAt(call.nameRange);
@@ -94,7 +94,7 @@ function buildCallValue(
 
 function buildHostForModule(
   scope: CircuitNameScope,
-  { circuit, hosts, secrets, report }: LoweringContext,
+  { circuit, hosts, secrets, report }: StepCompileContext,
   build: SyntaxNodeBuilder,
 ): Expression {
   const attributes = ["name", "address", "port", "vars", "groups"].map((name) => [
@@ -115,7 +115,7 @@ function buildHostForModule(
 function buildWhenValue(
   call: ModuleCallDeclaration,
   scope: CircuitNameScope,
-  { circuit, report }: LoweringContext,
+  { circuit, report }: StepCompileContext,
 ): Expression {
   const build = buildAt(call.when?.expression ?? call.nameRange);
   const own = call.when && build.call("tobool", resolveExpression(call.when.expression, scope, report));

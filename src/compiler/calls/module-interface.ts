@@ -14,7 +14,7 @@ import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./m
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The variables, local values and outputs that the compiler adds to a module that runs on its caller's hosts. */
-export interface ModuleInterface {
+export interface GeneratedModuleInterface {
   readonly variables: readonly VariableBlock[];
   readonly locals: readonly NamedExpression[];
   readonly outputs: readonly OutputBlock[];
@@ -24,7 +24,7 @@ export interface ModuleInterface {
  * Generates the variables, local values and output that let this module run on its caller's hosts. Nothing is generated
  * if every `circuit` block in the module sets `hosts` itself.
  */
-export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): ModuleInterface {
+export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): GeneratedModuleInterface {
   const called = circuits.filter(({ isCalled }) => isCalled);
   const [first] = called;
   if (first === undefined) return { variables: [], locals: [], outputs: [] };

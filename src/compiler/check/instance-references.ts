@@ -6,14 +6,14 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/syntax-tree.ts";
-import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
+import type { KindRegistry, ResourceTypeDeclaration } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { Resource } from "../model.ts";
 
 /** The resource that a reference points to, together with the definition of its resource type. */
 interface ReferenceTarget {
   readonly resource: Resource;
-  readonly kind: KindDeclaration;
+  readonly kind: ResourceTypeDeclaration;
 }
 
 /** Returns an error for each reference that has an unknown attribute, or a missing or unexpected instance key. */
@@ -93,7 +93,7 @@ function checkAttributeExists(
  * Returns the names of the host facts. These are the computed attributes of the facts resource, minus the attributes
  * that every resource has.
  */
-const listFactNames = ({ schema }: KindDeclaration): readonly string[] =>
+const listFactNames = ({ schema }: ResourceTypeDeclaration): readonly string[] =>
   Object.entries(schema.attributes)
     .filter(([name, { computed }]) => computed && !["id", "revision", "skipped"].includes(name))
     .map(([name]) => name)

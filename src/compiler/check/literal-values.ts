@@ -5,13 +5,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
-type LiteralKind = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
+type LiteralTypeName = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
 
 /**
  * Describes the type of a literal for messages, for example as `null` or `a string`. Returns undefined for other
  * expressions.
  */
-export function describeLiteral(expression: Expression): LiteralKind | undefined {
+export function describeLiteral(expression: Expression): LiteralTypeName | undefined {
   switch (expression.kind) {
     case "parentheses":
       return describeLiteral(expression.inner);

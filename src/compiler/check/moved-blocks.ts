@@ -17,8 +17,8 @@ import type { MovedBlock, ResourceOrModuleAddress } from "../model.ts";
  * @param moved all `moved` blocks of one module, whether top-level or nested in a `circuit` block
  */
 export function checkMoved(moved: readonly MovedBlock[], report: DiagnosticCallback): void {
-  const byFrom = new Map<string, MoveAddressStrings>();
-  const byTo = new Map<string, MoveAddressStrings>();
+  const byFrom = new Map<string, MovedBlockAddressStrings>();
+  const byTo = new Map<string, MovedBlockAddressStrings>();
   for (const block of moved) {
     const formatted = formatMove(block);
     if (
@@ -33,13 +33,13 @@ export function checkMoved(moved: readonly MovedBlock[], report: DiagnosticCallb
 }
 
 /** A `moved` block whose addresses are formatted as strings. */
-interface MoveAddressStrings {
+interface MovedBlockAddressStrings {
   readonly from: string;
   readonly to: string;
   readonly range: MovedBlock["range"];
 }
 
-function formatMove({ from, to, hosts, range }: MovedBlock): MoveAddressStrings {
+function formatMove({ from, to, hosts, range }: MovedBlock): MovedBlockAddressStrings {
   const of = (address: ResourceOrModuleAddress, host: string | undefined): string =>
     host === undefined ? formatMoveAddress(address) : `${formatMoveAddress(address)}["${host}/…"]`;
   return { from: of(from, hosts?.from), to: of(to, hosts?.to), range };
@@ -50,7 +50,7 @@ const formatMoveAddress = ({ modules, resource }: ResourceOrModuleAddress): stri
 
 function checkEndpoints(
   { from, to }: MovedBlock,
-  formatted: MoveAddressStrings,
+  formatted: MovedBlockAddressStrings,
   report: DiagnosticCallback,
 ): boolean {
   const { range } = formatted;
@@ -87,9 +87,9 @@ const isConn3xResource = ({ resource }: ResourceOrModuleAddress): boolean =>
 
 /** Checks that no earlier move has the same source or destination, and reports the conflict otherwise. */
 function checkUnambiguous(
-  { from, to, range }: MoveAddressStrings,
-  sameFrom: MoveAddressStrings | undefined,
-  sameTo: MoveAddressStrings | undefined,
+  { from, to, range }: MovedBlockAddressStrings,
+  sameFrom: MovedBlockAddressStrings | undefined,
+  sameTo: MovedBlockAddressStrings | undefined,
   report: DiagnosticCallback,
 ): boolean {
   if (sameFrom?.to === to) {
@@ -110,7 +110,10 @@ function checkUnambiguous(
  *
  * @param moves the moves keyed by source address. Their destinations must be unique.
  */
-function checkMoveCycles(moves: ReadonlyMap<string, MoveAddressStrings>, report: DiagnosticCallback): void {
+function checkMoveCycles(
+  moves: ReadonlyMap<string, MovedBlockAddressStrings>,
+  report: DiagnosticCallback,
+): void {
   const done = new Set<string>();
   for (const { from: start, range } of moves.values()) {
     const names: string[] = [];

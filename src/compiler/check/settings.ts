@@ -9,7 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { type ArgumentAdvice, findArgumentAdvice } from "../declare/ansible-keywords.ts";
+import { findArgumentAdvice, type UnsupportedArgumentHint } from "../declare/ansible-keywords.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
 import { isNeverNull, isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -88,7 +88,7 @@ const findAnsibleAdvice = (
   item: Attribute | Block,
   schema: BlockSchema,
   context: SettingsValidationContext,
-): ArgumentAdvice | undefined =>
+): UnsupportedArgumentHint | undefined =>
   item.kind === "attribute"
     ? findArgumentAdvice(
         context.blockName,

@@ -89,7 +89,7 @@ const fileStateAdvice: ReadonlyMap<string, string> = new Map([
   ["file", "To set only the mode or owner of a file, use a permissions block instead of a file block."],
 ]);
 
-export interface ArgumentAdvice {
+export interface UnsupportedArgumentHint {
   /** The setting that the argument stands for. It must not also be reported as missing. */
   readonly setting: string;
   readonly advice: string;
@@ -106,7 +106,7 @@ export function findArgumentAdvice(
   name: string,
   value: string | undefined,
   settings: readonly string[],
-): ArgumentAdvice | undefined {
+): UnsupportedArgumentHint | undefined {
   if (kind === "file" && name === "state") {
     const advice =
       fileStateAdvice.get(value ?? "") ??

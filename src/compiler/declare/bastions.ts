@@ -113,7 +113,7 @@ export const findJumpHostSecrets = (value: Expression | undefined): readonly Exp
   );
 
 /** The object expression that defines the settings of a jump host. */
-interface JumpHostSource {
+interface JumpHostExpression {
   readonly jumpHost: ObjectExpression;
   /** The enclosing `for` expression, if the object is a template for multiple jump hosts. */
   readonly forExpression?: Expression;
@@ -123,7 +123,7 @@ interface JumpHostSource {
  * Finds the object expressions in a list of jump hosts. Returns undefined if their settings are not known at compile
  * time.
  */
-function findJumpHostSources(value: Expression): readonly JumpHostSource[] | undefined {
+function findJumpHostSources(value: Expression): readonly JumpHostExpression[] | undefined {
   if (value.kind === "parentheses") return findJumpHostSources(value.inner);
   if (value.kind === "for") {
     const [jumpHost] =

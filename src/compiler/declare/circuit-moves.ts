@@ -10,7 +10,12 @@ import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts
 import { literalString } from "../hosts/literal-expressions.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { readBody } from "./body-reader.ts";
-import type { CircuitDeclaration, CircuitMove, CircuitRename, StepOrModuleRename } from "./declaration.ts";
+import type {
+  CircuitDeclaration,
+  CircuitMovedBlock,
+  CircuitRenameBlock,
+  StepOrModuleRenameBlock,
+} from "./declaration.ts";
 import { checkNoLabels, formatFileAndLine } from "./labels.ts";
 
 const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
@@ -26,7 +31,7 @@ interface MovedBlockAddress {
  * Reads a `moved` block in a circuit. Reports an error and returns undefined if `from` or `to` is missing or invalid,
  * or if their types differ, as in a move from a step to a host.
  */
-export function declareCircuitMove(block: Block, report: DiagnosticCallback): CircuitMove | undefined {
+export function declareCircuitMove(block: Block, report: DiagnosticCallback): CircuitMovedBlock | undefined {
   checkNoLabels(block, report);
   const { attributes } = readBody(
     block.body,
@@ -106,8 +111,8 @@ export function checkMoves(
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: DiagnosticCallback,
-): readonly CircuitMove[] {
-  const first = new Map<string, CircuitMove>();
+): readonly CircuitMovedBlock[] {
+  const first = new Map<string, CircuitMovedBlock>();
   return circuit.moves.filter((move) => {
     const [from, to] = formatEndpoints(move);
     const earlier = first.get(from);
@@ -124,7 +129,7 @@ export function checkMoves(
 }
 
 /** Formats the source and destination of a move as addresses such as `host.web1` or `step.config`. */
-const formatEndpoints = (move: CircuitMove): readonly [from: string, to: string] =>
+const formatEndpoints = (move: CircuitMovedBlock): readonly [from: string, to: string] =>
   move.of === "member"
     ? [`${move.from.role}.${move.from.name}`, `${move.to.role}.${move.to.name}`]
     : [`${move.of}.${move.from}`, `${move.of}.${move.to}`];
@@ -155,7 +160,7 @@ function repeatedSourceDiagnostic(
 }
 
 function checkMemberMove(
-  { from, to }: StepOrModuleRename,
+  { from, to }: StepOrModuleRenameBlock,
   circuit: CircuitDeclaration,
   report: DiagnosticCallback,
 ): boolean {
@@ -186,7 +191,7 @@ function checkMemberMove(
 }
 
 function checkCircuitRename(
-  { from, to, fromRange, toRange }: CircuitRename,
+  { from, to, fromRange, toRange }: CircuitRenameBlock,
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: DiagnosticCallback,
@@ -210,7 +215,7 @@ function checkCircuitRename(
 const stillDeclaredError = (
   type: string,
   name: string,
-  range: MovedBlockAddress["range"] | CircuitRename["fromRange"],
+  range: MovedBlockAddress["range"] | CircuitRenameBlock["fromRange"],
 ) =>
   errorDiagnostic(
     "moved-object-still-declared",

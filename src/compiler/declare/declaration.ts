@@ -5,10 +5,10 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, RetrySettings } from "../model.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
-export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
+export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
 
 /** The resource types that steps and handlers can use, keyed by type name, such as `conn3x_file`. */
-export type KindRegistry = ReadonlyMap<string, KindDeclaration>;
+export type KindRegistry = ReadonlyMap<string, ResourceTypeDeclaration>;
 
 export interface CircuitDeclaration {
   readonly name: string;
@@ -27,7 +27,7 @@ export interface CircuitDeclaration {
   readonly dependsOn: readonly Expression[];
   readonly fleet: HostExecutionSettings;
   readonly allowances: AnalyzerAnnotations["allowances"];
-  readonly moves: readonly CircuitMove[];
+  readonly moves: readonly CircuitMovedBlock[];
   /** The steps, in execution order. */
   readonly steps: readonly StepDeclaration[];
   /** The nested `module` blocks, in source order. Modules and steps run in the order in which they are written. */
@@ -42,18 +42,18 @@ export type HostExecutionSettings = Pick<
 >;
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */
-export type CircuitMove = StepOrModuleRename | HostMove | CircuitRename;
+export type CircuitMovedBlock = StepOrModuleRenameBlock | HostRenameBlock | CircuitRenameBlock;
 
 /** A `moved` block that renames a step, handler or module. */
-export interface StepOrModuleRename {
+export interface StepOrModuleRenameBlock {
   readonly of: "member";
-  readonly from: CircuitBlockName;
-  readonly to: CircuitBlockName;
+  readonly from: StepHandlerOrModuleName;
+  readonly to: StepHandlerOrModuleName;
   readonly block: Block;
 }
 
 /** A `moved` block that renames a host. */
-export interface HostMove {
+export interface HostRenameBlock {
   readonly of: "host";
   readonly from: string;
   readonly to: string;
@@ -61,7 +61,7 @@ export interface HostMove {
 }
 
 /** A `moved` block that renames the enclosing `circuit` block. */
-export interface CircuitRename {
+export interface CircuitRenameBlock {
   readonly of: "circuit";
   readonly from: string;
   readonly to: string;
@@ -70,7 +70,7 @@ export interface CircuitRename {
   readonly block: Block;
 }
 
-export interface CircuitBlockName {
+export interface StepHandlerOrModuleName {
   readonly role: "step" | "handler" | "module";
   readonly name: string;
   readonly range: SourceRange;
@@ -99,7 +99,7 @@ interface StepOrHandlerDeclaration {
    * The resource type, such as `file`. Undefined if the type is missing, ambiguous or unknown, in which case an error
    * has been reported.
    */
-  readonly kind: KindDeclaration | undefined;
+  readonly kind: ResourceTypeDeclaration | undefined;
   /** The nested block that holds the resource's settings, such as `file { … }`. */
   readonly settings: Block | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];

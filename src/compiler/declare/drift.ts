@@ -9,7 +9,7 @@ import { explainIgnoreRestriction, ignorableSettings } from "../../values/schema
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { checkSettings } from "../check/settings.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import type { KindDeclaration } from "./declaration.ts";
+import type { ResourceTypeDeclaration } from "./declaration.ts";
 
 /**
  * Validates a `drift` block, including each setting name in its `ignore` list.
@@ -18,7 +18,7 @@ import type { KindDeclaration } from "./declaration.ts";
  */
 export function checkDrift(
   drift: Block,
-  kind: KindDeclaration,
+  kind: ResourceTypeDeclaration,
   report: DiagnosticCallback,
 ): Block | undefined {
   const schema = kind.schema.blocks.drift;
@@ -38,7 +38,7 @@ export function checkDrift(
   return { ...drift, body };
 }
 
-function checkIgnored(drift: Block, kind: KindDeclaration, report: DiagnosticCallback): void {
+function checkIgnored(drift: Block, kind: ResourceTypeDeclaration, report: DiagnosticCallback): void {
   const ignore = drift.body.items.find((item) => item.kind === "attribute" && item.name === "ignore");
   if (ignore?.kind !== "attribute" || ignore.expression.kind !== "tuple") return;
   for (const item of ignore.expression.items) {

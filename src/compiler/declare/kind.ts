@@ -8,11 +8,11 @@ import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { factsType } from "../generated-names.ts";
 import { kindByAnsibleModule } from "./ansible-keywords.ts";
-import type { KindDeclaration, KindRegistry } from "./declaration.ts";
+import type { KindRegistry, ResourceTypeDeclaration } from "./declaration.ts";
 import { convertTemplateToFile } from "./template.ts";
 
-export interface DeclaredKind {
-  readonly kind: KindDeclaration | undefined;
+export interface DeclaredResourceType {
+  readonly kind: ResourceTypeDeclaration | undefined;
   readonly settings: Block | undefined;
 }
 
@@ -29,9 +29,9 @@ export function declareKind(
   blocks: readonly Block[],
   kinds: KindRegistry,
   report: DiagnosticCallback,
-): DeclaredKind {
+): DeclaredResourceType {
   const wanted = role === "step" ? "step" : "action";
-  const known = new Map<string, KindDeclaration>();
+  const known = new Map<string, ResourceTypeDeclaration>();
   for (const kind of kinds.values()) {
     if (kind.role === wanted && kind.type !== factsType) known.set(kind.name, kind);
   }

@@ -19,7 +19,7 @@ import {
   literalKey,
   literalString,
 } from "../hosts/literal-expressions.ts";
-import { circuitHostTarget, externalHostTarget, type LoginTargetHost } from "../hosts/login.ts";
+import { circuitHostTarget, externalHostTarget, type SshTargetHost } from "../hosts/login.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import type { CircuitNameScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
@@ -31,7 +31,7 @@ export function resolveRunOn(
   hosts: NormalisedHosts,
   scope: CircuitNameScope,
   report: DiagnosticCallback,
-): LoginTargetHost {
+): SshTargetHost {
   if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report);
   const outside = externalHostTarget(hosts, scope.host);
   if (runOn.kind === "object" && runOn.items.every(({ key }) => literalKey(key) !== undefined)) {
@@ -96,7 +96,7 @@ function resolveRunOnObject(
   object: Expression & { readonly kind: "object" },
   scope: CircuitNameScope,
   report: DiagnosticCallback,
-): LoginTargetHost {
+): SshTargetHost {
   const { address, settings, vars, groups } = readHostObject(object, report);
   for (const [name, range] of Object.entries({ vars, groups })) {
     if (range === undefined) continue;

@@ -5,7 +5,7 @@
 import { relative } from "node:path";
 import type { Configuration } from "../model.ts";
 
-export interface DirectoryGeneratedFiles {
+export interface GeneratedFilesInDirectory {
   /**
    * The path relative to the root module, such as `modules/web` or `../shared`. It is empty for the root module itself.
    */
@@ -26,7 +26,7 @@ export interface DirectoryGeneratedFiles {
 export const emitTree = (
   configuration: Configuration,
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
-): readonly DirectoryGeneratedFiles[] =>
+): readonly GeneratedFilesInDirectory[] =>
   collectConfigurations(configuration).map((one) => ({
     directory: relative(configuration.directory, one.directory),
     outputs: emit(one),

@@ -26,14 +26,14 @@ interface ShapeInferenceContext extends Pick<VariablesAndLocals, "variables"> {
   /** Infers whether the elements of a map in `locals` are strings or objects, and which attributes they have. */
   readonly elementsOfLocal: (name: string) => ValueShape | undefined;
   /** The inferred structure (string or object) of each `for` variable that is in scope, keyed by name. */
-  readonly bound: ReadonlyMap<string, InferredLoopVariable>;
+  readonly bound: ReadonlyMap<string, InferredLoopVariableType>;
 }
 
 /**
  * The inferred type of a `for` loop variable. It is `"instance"` if the loop iterates over another provider's resource,
  * such as `aws_instance.web`, and undefined if the type cannot be inferred.
  */
-type InferredLoopVariable = ValueShape | "instance" | undefined;
+type InferredLoopVariableType = ValueShape | "instance" | undefined;
 
 function createContext({ variables, locals }: VariablesAndLocals): ShapeInferenceContext {
   const context: ShapeInferenceContext = {
@@ -180,7 +180,7 @@ function bindForVariables(
   { collection, keyName, valueName }: ForExpression,
   context: ShapeInferenceContext,
 ): ShapeInferenceContext {
-  const element: InferredLoopVariable = isOtherProviderResource(collection)
+  const element: InferredLoopVariableType = isOtherProviderResource(collection)
     ? "instance"
     : inferMapShape(collection, context);
   const bound = new Map(context.bound).set(valueName, element);

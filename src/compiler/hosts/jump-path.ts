@@ -5,7 +5,7 @@
  */
 
 import {
-  type JumpPathSetting,
+  type JumpHostSettingName,
   jumpHostSecretName,
   jumpHostSecrets,
   jumpHostSettingNames,
@@ -34,7 +34,7 @@ export interface SshSettingCandidate {
  * The `proxy_jump`, `proxy_command` and `bastion` settings that are defined in one place, such as on a step or on a
  * host. Arrays of this type are sorted from highest to lowest precedence.
  */
-export type ProxySettingsLevel = Readonly<Partial<Record<JumpPathSetting, SshSettingCandidate>>>;
+export type SshProxySettings = Readonly<Partial<Record<JumpHostSettingName, SshSettingCandidate>>>;
 
 /** The jump hosts (bastions) that an SSH connection passes through. */
 export interface JumpHosts {
@@ -52,20 +52,20 @@ export interface JumpHosts {
  * Filters out SSH proxy settings that can never take effect. For example, if a step sets `proxy_jump` to a literal
  * string, the proxy settings of its host are dropped.
  */
-export function selectRelevantLevels(levels: readonly ProxySettingsLevel[]): readonly ProxySettingsLevel[] {
+export function selectRelevantLevels(levels: readonly SshProxySettings[]): readonly SshProxySettings[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
   const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.nonNull));
   return end === -1 ? nonEmpty : nonEmpty.slice(0, end + 1);
 }
 
-const listSetSettings = (level: ProxySettingsLevel): readonly JumpPathSetting[] =>
+const listSetSettings = (level: SshProxySettings): readonly JumpHostSettingName[] =>
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
 /**
  * Checks whether different SSH proxy settings compete, such as `proxy_jump` on a step and `bastion` on its host. In
  * that case, the effective setting is known only after evaluation.
  */
-export const hasMixedJumpPaths = (levels: readonly ProxySettingsLevel[]): boolean =>
+export const hasMixedJumpPaths = (levels: readonly SshProxySettings[]): boolean =>
   levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
 
 /**
@@ -73,8 +73,8 @@ export const hasMixedJumpPaths = (levels: readonly ProxySettingsLevel[]): boolea
  * precedence. Returns undefined if the setting is not used at all.
  */
 export function buildMixedSetting(
-  name: JumpPathSetting,
-  levels: readonly ProxySettingsLevel[],
+  name: JumpHostSettingName,
+  levels: readonly SshProxySettings[],
   build: SyntaxNodeBuilder,
 ): Expression | undefined {
   if (levels.every((level) => level[name] === undefined)) return undefined;
@@ -83,7 +83,7 @@ export function buildMixedSetting(
 
 /** Returns the effective jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
 export function resolveJumpHosts(
-  levels: readonly ProxySettingsLevel[],
+  levels: readonly SshProxySettings[],
   build: SyntaxNodeBuilder,
 ): JumpHosts | undefined {
   const candidates = levels.flatMap((level) => level.bastion ?? []);
@@ -104,8 +104,8 @@ export function resolveJumpHosts(
 }
 
 function buildInnermostValue(
-  name: JumpPathSetting,
-  levels: readonly ProxySettingsLevel[],
+  name: JumpHostSettingName,
+  levels: readonly SshProxySettings[],
   otherwise: Expression,
   build: SyntaxNodeBuilder,
 ): Expression {
@@ -123,8 +123,8 @@ function buildInnermostValue(
  * secret.
  */
 function buildProbes(
-  name: JumpPathSetting,
-  levels: readonly ProxySettingsLevel[],
+  name: JumpHostSettingName,
+  levels: readonly SshProxySettings[],
   otherwise: Expression,
   build: SyntaxNodeBuilder,
 ): readonly Expression[] {
@@ -134,14 +134,14 @@ function buildProbes(
     // level, so ignore the other settings there.
     const isLast = depth === levels.length - 1;
     const others = isLast ? [] : listSetSettings(level).filter((other) => other !== name);
-    const buildOverrideProbe = (other: JumpPathSetting): Expression =>
+    const buildOverrideProbe = (other: JumpHostSettingName): Expression =>
       build.index(build.tuple([otherwise, buildProbe(other, level[other]!, build)]), build.number(0));
     return [...(own === undefined ? [] : [buildProbe(name, own, build)]), ...others.map(buildOverrideProbe)];
   });
 }
 
 const buildProbe = (
-  name: JumpPathSetting,
+  name: JumpHostSettingName,
   { expression, nonNull }: SshSettingCandidate,
   build: SyntaxNodeBuilder,
 ): Expression =>

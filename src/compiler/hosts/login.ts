@@ -10,7 +10,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   isJumpPathSetting,
-  type JumpPathSetting,
+  type JumpHostSettingName,
   jumpPathSettings,
   plainSettings,
 } from "../../host/login/index.ts";
@@ -27,8 +27,8 @@ import {
   buildMixedSetting,
   hasMixedJumpPaths,
   type JumpHosts,
-  type ProxySettingsLevel,
   resolveJumpHosts,
+  type SshProxySettings,
   type SshSettingCandidate,
   selectRelevantLevels,
 } from "./jump-path.ts";
@@ -41,12 +41,12 @@ import { isNeverNull, isNullLiteral } from "./literal-expressions.ts";
 export interface SshSettingSources {
   readonly member: SshDeclaration | undefined;
   /** The target host, or undefined when building settings that are shared by all hosts. */
-  readonly host: LoginTargetHost | undefined;
+  readonly host: SshTargetHost | undefined;
   readonly circuit: SshDeclaration | undefined;
 }
 
 /** The host that an SSH connection is made to, with accessors for its address and SSH settings. */
-export interface LoginTargetHost {
+export interface SshTargetHost {
   readonly address: (build: SyntaxNodeBuilder) => Expression;
   /** Returns the value of an SSH setting from the host's definition, or undefined if the host does not set it. */
   readonly setting: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate | undefined;
@@ -103,7 +103,7 @@ function resolveNonSecretLogin(
 ) {
   const settings: Record<string, Expression> = {};
   const levels = selectRelevantLevels(collectJumpPathLevels(sources, scope, build, report));
-  const resolveJumpPathSetting = (name: JumpPathSetting) =>
+  const resolveJumpPathSetting = (name: JumpHostSettingName) =>
     hasMixedJumpPaths(levels)
       ? buildMixedSetting(name, levels, build)
       : buildFirstNonNull(collectCandidates(name, levels), build);
@@ -119,8 +119,8 @@ function resolveNonSecretLogin(
 }
 
 const collectCandidates = (
-  name: JumpPathSetting,
-  levels: readonly ProxySettingsLevel[],
+  name: JumpHostSettingName,
+  levels: readonly SshProxySettings[],
 ): readonly SshSettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
 
 /** Returns the jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
@@ -141,8 +141,10 @@ function collectJumpPathLevels(
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
   report: DiagnosticCallback,
-): readonly ProxySettingsLevel[] {
-  const level = (candidate: (name: JumpPathSetting) => SshSettingCandidate | undefined): ProxySettingsLevel =>
+): readonly SshProxySettings[] {
+  const level = (
+    candidate: (name: JumpHostSettingName) => SshSettingCandidate | undefined,
+  ): SshProxySettings =>
     Object.fromEntries(
       jumpPathSettings.flatMap((name) => {
         const found = candidate(name);
@@ -228,7 +230,7 @@ function getDeclaredSetting(
 export const circuitHostTarget = (
   hosts: NormalisedHosts,
   host: (build: SyntaxNodeBuilder) => Expression,
-): LoginTargetHost => ({
+): SshTargetHost => ({
   address: (build) => build.attributeOf(host(build), "address"),
   setting: (name, build) =>
     hosts.settings.has(name)
@@ -256,7 +258,7 @@ export const circuitHostTarget = (
 export const externalHostTarget = (
   hosts: NormalisedHosts,
   host: (build: SyntaxNodeBuilder) => Expression,
-): LoginTargetHost => ({
+): SshTargetHost => ({
   address: (build) => build.broken(),
   setting: () => undefined,
   ...(hosts.areInherited && {

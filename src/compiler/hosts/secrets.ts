@@ -43,7 +43,7 @@ import {
 type StepOrHandler = StepDeclaration | HandlerDeclaration;
 
 /** The SSH secrets of one `circuit` block, as entries for the provider's `circuit_logins` map. */
-export interface CircuitSecrets {
+export interface CircuitSshSecrets {
   /** Expressions for the provider's `circuit_logins` setting. Each evaluates to a map of SSH secrets by entry name. */
   readonly entries: readonly Expression[];
   /**
@@ -68,7 +68,7 @@ export interface CircuitSecrets {
   ): Expression | undefined;
 }
 
-export interface LoginSecretsContext {
+export interface SshSecretsContext {
   readonly circuit: CircuitDeclaration;
   readonly hosts: NormalisedHosts;
   readonly locals: LocalValues;
@@ -80,11 +80,11 @@ export interface LoginSecretsContext {
  * Collects the SSH secrets of a `circuit` block for the provider's `circuit_logins` map, and reports any secret that
  * cannot be moved there.
  */
-export function planSecrets(context: LoginSecretsContext): CircuitSecrets {
+export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   const { circuit, isModule } = context;
   checkSecretExpressions(context);
   if (isModule || circuit.isCalled) {
-    const sharedEntry: CircuitSecrets["sharedEntry"] = (...login) =>
+    const sharedEntry: CircuitSshSecrets["sharedEntry"] = (...login) =>
       buildModuleEntryName(...login, context.report);
     return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
   }
@@ -161,7 +161,7 @@ const formatMemberKey = (member: StepOrHandler): string =>
 function needsRunOnEntry(
   member: StepOrHandler,
   circuitHasSecrets: boolean,
-  { circuit, hosts }: LoginSecretsContext,
+  { circuit, hosts }: SshSecretsContext,
 ): boolean {
   if (!("runOn" in member) || member.runOn === undefined) return false;
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
@@ -185,11 +185,11 @@ const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
     : findSecretExpressions(ssh).length > 0 ||
       jumpHostSecrets.some((name) => findJumpHostSettings(ssh?.settings.get("bastion")).has(name));
 
-const hostsMayHaveSecrets = ({ hosts }: LoginSecretsContext): boolean =>
+const hostsMayHaveSecrets = ({ hosts }: SshSecretsContext): boolean =>
   secretSettings.some((name) => hosts.settings.has(name)) ||
   jumpHostSecrets.some((name) => hosts.jumpHostSettings.has(name));
 
-const hostsDependOnProvider = ({ circuit, locals }: LoginSecretsContext): boolean =>
+const hostsDependOnProvider = ({ circuit, locals }: SshSecretsContext): boolean =>
   circuit.hosts !== undefined && dependsOnProvider(circuit.hosts, locals);
 
 const findSecretExpressions = (ssh: SshDeclaration | undefined): readonly Expression[] =>
@@ -220,7 +220,7 @@ function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
  * Builds the provider's `circuit_logins` entry for SSH secrets that all hosts share, such as
  * `{ web = { password = … } }`.
  */
-function buildCircuitEntry({ circuit, report }: LoginSecretsContext): Expression {
+function buildCircuitEntry({ circuit, report }: SshSecretsContext): Expression {
   const build = buildAt(circuit.ssh!.range);
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
   const sources = { member: undefined, host: undefined, circuit: circuit.ssh };
@@ -234,7 +234,7 @@ function buildCircuitEntry({ circuit, report }: LoginSecretsContext): Expression
  * `{ "web//NAME" = { password = … } }`.
  */
 function buildMemberEntry(
-  { circuit, report }: LoginSecretsContext,
+  { circuit, report }: SshSecretsContext,
   member: StepOrHandler,
 ): readonly Expression[] {
   if (member.ssh === undefined || !mayHaveSecrets(member.ssh) || hasPerHostSecrets(member.ssh)) return [];
@@ -254,7 +254,7 @@ function buildMemberEntry(
  * `web/web1`, with an extra segment if the secrets are specific to a step or handler.
  */
 function buildHostEntries(
-  { circuit, hosts, report }: LoginSecretsContext,
+  { circuit, hosts, report }: SshSecretsContext,
   member: StepOrHandler | undefined,
 ): Expression {
   const where = member === undefined ? "the circuit" : `"${member.name}"`;
@@ -306,7 +306,7 @@ function mergeMaps(maps: readonly Expression[], build: SyntaxNodeBuilder): Expre
  * Reports SSH secrets that cannot be moved to the provider configuration. This applies to secrets inside a module, and
  * to secrets that would create a dependency cycle.
  */
-function checkSecretExpressions(context: LoginSecretsContext): void {
+function checkSecretExpressions(context: SshSecretsContext): void {
   const { circuit, hosts, locals, isModule, report } = context;
   const perHostSecrets = [
     ...(hasPerHostSecrets(circuit.ssh) ? findSecretExpressions(circuit.ssh) : []),

@@ -3,7 +3,7 @@
  * without evaluating them.
  */
 
-import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "../../host/login/index.ts";
+import type { UnvalidatedSshAttribute, UnvalidatedSshSettingValue } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal-expressions.ts";
@@ -12,7 +12,7 @@ import { isNullLiteral, literalKey, literalString } from "./literal-expressions.
  * Converts an HCL expression to the input format of the SSH settings validator. Anything other than a literal is marked
  * as unknown.
  */
-export function toValidatorInput(expression: Expression): UnvalidatedLoginValue {
+export function toValidatorInput(expression: Expression): UnvalidatedSshSettingValue {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
   const description = describeLiteral(expression);
   const common = { description: description ?? "not known", isFromSource: true, range: expression };
@@ -40,7 +40,7 @@ const toValidatorEntry = (
   name: string | undefined,
   nameRange: Expression,
   value: Expression,
-): UnvalidatedLoginAttribute => ({
+): UnvalidatedSshAttribute => ({
   name,
   nameRange,
   value: toValidatorInput(value),
@@ -52,5 +52,5 @@ const toValidatorEntry = (
  */
 export const toValidatorEntries = (
   settings: ReadonlyMap<string, Expression>,
-): readonly UnvalidatedLoginAttribute[] =>
+): readonly UnvalidatedSshAttribute[] =>
   [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

@@ -16,7 +16,7 @@ import { type BlockLabelCountLookup, getBlockLayout, topLevelLayout } from "./bl
 import { expressionFromJson } from "./expression.ts";
 import { parseJson } from "./parse.ts";
 import { getAttributeForm } from "./string-interpretation.ts";
-import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
+import type { JsonNode, JsonObjectProperty, JsonString } from "./tree.ts";
 
 /** Parses a configuration file in JSON syntax. After errors, the body contains only the items that could be parsed. */
 export function parseJsonFile(
@@ -82,7 +82,7 @@ export const duplicateAttributeError = (key: JsonString): Diagnostic =>
   );
 
 /** Returns the properties of a JSON object, or of all objects in an array. Reports an error for any other value. */
-function readMembers(node: JsonNode, { report }: JsonConversionContext): readonly JsonMember[] {
+function readMembers(node: JsonNode, { report }: JsonConversionContext): readonly JsonObjectProperty[] {
   const objects = node.kind === "array" ? node.items : [node];
   return objects.flatMap((object) => {
     if (object.kind === "object") return object.members;

@@ -10,7 +10,7 @@ import {
   JsonSyntaxError,
   maxNestingDepth,
 } from "../../values/json/json-syntax-error.ts";
-import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
+import type { JsonNode, JsonObjectProperty, JsonString } from "./tree.ts";
 
 export type ParsedJson = { readonly node: JsonNode } | { readonly problem: Diagnostic };
 
@@ -58,7 +58,7 @@ function readValue(state: JsonParserState): JsonNode {
   const range = (): SourceRange => ({ file, start, end: scanner.end });
   switch (scanner.kind()) {
     case "object": {
-      const members: JsonMember[] = [];
+      const members: JsonObjectProperty[] = [];
       scanner.object((key, from, to) => {
         members.push({ key: stringNode(file, key, from, to), value: readValue(state) });
       });

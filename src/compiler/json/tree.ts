@@ -6,10 +6,10 @@ export type JsonNode = JsonObject | JsonArray | JsonString | JsonNumber | JsonKe
 
 export interface JsonObject extends SourceRange {
   readonly kind: "object";
-  readonly members: readonly JsonMember[];
+  readonly members: readonly JsonObjectProperty[];
 }
 
-export interface JsonMember {
+export interface JsonObjectProperty {
   readonly key: JsonString;
   readonly value: JsonNode;
 }

@@ -40,10 +40,10 @@ import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "
 import { declareFacts, lowerFacts } from "./facts.ts";
 import { lowerMoves } from "./moves.ts";
 import { createHostScope } from "./scope.ts";
-import { type LoweringContext, lowerHandler, lowerStep } from "./step-or-handler.ts";
+import { lowerHandler, lowerStep, type StepCompileContext } from "./step-or-handler.ts";
 import { buildAt } from "./syntax-builder.ts";
 
-export interface LoweredCircuit {
+export interface CircuitCompileResult {
   readonly circuit: Circuit;
   /** The generated local value that holds the normalised `hosts` argument of the `circuit` block. */
   readonly hosts: NamedExpression;
@@ -69,7 +69,7 @@ export function lowerCircuit(
   declared: CircuitDeclaration,
   { circuits, kinds, values, isModule }: EnclosingConfiguration,
   report: DiagnosticCallback,
-): LoweredCircuit {
+): CircuitCompileResult {
   const circuit = withLoginShapes(declared, values);
   // A `circuit` block that is called as a module inherits its hosts from the caller, which validates them.
   const none = buildAt(circuit.nameRange);
@@ -84,7 +84,14 @@ export function lowerCircuit(
     [...circuits.values()]
       .filter(({ name }) => name !== declared.name)
       .map((other) => ({ circuit: other, facts: declareFacts(other, kinds).meaning }));
-  const context: LoweringContext = { circuit, hosts, facts: facts.meaning, secrets, otherCircuits, report };
+  const context: StepCompileContext = {
+    circuit,
+    hosts,
+    facts: facts.meaning,
+    secrets,
+    otherCircuits,
+    report,
+  };
   const loginScope = createHostScope({
     circuit,
     where: "the circuit",
@@ -184,7 +191,7 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
  * order (rule C8). The first inherits the block's `depends_on`.
  */
 function lowerMembers(
-  context: LoweringContext,
+  context: StepCompileContext,
   first: readonly string[],
   circuits: CircuitDeclarationsByName,
 ): readonly ResourceOrModuleCall[] {

@@ -10,7 +10,7 @@ import type { Resource } from "../model.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { visitExpression } from "./rewrite-expression.ts";
 import { type CircuitNameScope, createHostScope } from "./scope.ts";
-import type { LoweringContext } from "./step-or-handler.ts";
+import type { StepCompileContext } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** The suffix in the name of the resource that gathers host facts, as in `conn3x_facts.web__facts`. */
@@ -45,7 +45,7 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
 export function lowerFacts(
   range: SourceRange,
   dependsOn: readonly string[],
-  { circuit, hosts, facts, secrets }: LoweringContext,
+  { circuit, hosts, facts, secrets }: StepCompileContext,
 ): Resource {
   const build = buildAt(range);
   const name = resourceName(circuit.name, factsMemberName);

@@ -23,14 +23,14 @@ const keyVariable = "conn3x_key";
 const valueVariable = "conn3x_value";
 
 /** A `circuit` block, together with the expression that `host.facts` compiles to inside it. */
-export interface CircuitWithFacts {
+export interface CircuitWithHostFacts {
   readonly circuit: CircuitDeclaration;
   readonly facts: CircuitNameScope["facts"];
 }
 
 interface ManagedPathsContext {
   readonly circuit: CircuitDeclaration;
-  readonly otherCircuits: () => readonly CircuitWithFacts[];
+  readonly otherCircuits: () => readonly CircuitWithHostFacts[];
   readonly report: DiagnosticCallback;
 }
 
@@ -167,7 +167,7 @@ function collectSameCircuitPaths(
  * Returns the paths that the steps in another `circuit` block manage on the current host. Hosts are matched by address.
  */
 function collectOtherCircuitPaths(
-  { circuit, facts }: CircuitWithFacts,
+  { circuit, facts }: CircuitWithHostFacts,
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
 ): readonly PathExpression[] {

@@ -1,5 +1,10 @@
 /** @module Compiles the `moved` blocks inside a `circuit` block to ordinary OpenTofu `moved` blocks. */
-import type { CircuitBlockName, CircuitDeclaration, CircuitMove, HostMove } from "../declare/declaration.ts";
+import type {
+  CircuitDeclaration,
+  CircuitMovedBlock,
+  HostRenameBlock,
+  StepHandlerOrModuleName,
+} from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import type { ModuleCall, MovedBlock, Resource, ResourceOrModuleAddress } from "../model.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
@@ -10,13 +15,13 @@ import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.t
  * @param resources the resources that the `circuit` block compiles to
  */
 export function lowerMoves(
-  moves: readonly CircuitMove[],
+  moves: readonly CircuitMovedBlock[],
   circuit: CircuitDeclaration,
   resources: readonly Resource[],
   calls: readonly ModuleCall[],
 ): readonly MovedBlock[] {
   const hostMoves = moves.filter((move) => move.of === "host");
-  const next = ({ to }: HostMove, at: number): string =>
+  const next = ({ to }: HostRenameBlock, at: number): string =>
     hostMoves.slice(at + 1).find((later) => later.to === to)?.from ?? to;
   const members = [
     ...resources.map(({ type, name, origin }) => ({ type, name, member: origin!.member })),
@@ -54,7 +59,7 @@ interface FormerResourceName {
  */
 function listFormerNames(
   { type, member }: CompiledBlockName,
-  moves: readonly CircuitMove[],
+  moves: readonly CircuitMovedBlock[],
   circuit: CircuitDeclaration,
 ): readonly FormerResourceName[] {
   const circuitRenames = moves.filter((move) => move.of === "circuit");
@@ -75,7 +80,7 @@ function listFormerNames(
 }
 
 function getResourceType(
-  { role, name }: CircuitBlockName,
+  { role, name }: StepHandlerOrModuleName,
   { steps, handlers }: CircuitDeclaration,
 ): string | undefined {
   if (role === "module") return role;

@@ -14,7 +14,7 @@ import { resourceName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { type ExpressionReplacer, rewriteBody, rewriteExpression } from "./rewrite-expression.ts";
-import type { CircuitNameScope, OutOfScopeNameProblem } from "./scope.ts";
+import type { CircuitNameScope, OutOfScopeNameError } from "./scope.ts";
 import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
@@ -206,7 +206,7 @@ const buildGroups = (host: Expression, build: SyntaxNodeBuilder): Expression =>
   build.call("try", build.attributeOf(host, "groups"), build.tuple([]));
 
 function reportUnavailable(
-  { code, summary, detail }: OutOfScopeNameProblem,
+  { code, summary, detail }: OutOfScopeNameError,
   range: SourceRange,
   build: SyntaxNodeBuilder,
   report: DiagnosticCallback,

@@ -3,8 +3,8 @@
  */
 import {
   addBoundNames,
-  type BoundNames,
   forEachSubexpression,
+  type LoopVariableNames,
   noBoundNames,
 } from "../../lang/hcl/subexpressions.ts";
 import type {
@@ -13,7 +13,7 @@ import type {
   ForExpression,
   HclBody,
   ObjectItem,
-  SplatStep,
+  SplatAccessStep,
   TemplatePart,
 } from "../../lang/hcl/syntax-tree.ts";
 
@@ -23,13 +23,13 @@ import type {
  * @param bound the names that enclosing `for` expressions bind at this node
  * @returns the replacement, which is not traversed, or undefined to continue with the node's children
  */
-export type ExpressionReplacer = (expression: Expression, bound: BoundNames) => Expression | undefined;
+export type ExpressionReplacer = (expression: Expression, bound: LoopVariableNames) => Expression | undefined;
 
 /** Returns a copy of an expression in which nodes are replaced by the results of the callback. */
 export function rewriteExpression(
   expression: Expression,
   replace: ExpressionReplacer,
-  bound: BoundNames = noBoundNames,
+  bound: LoopVariableNames = noBoundNames,
 ): Expression {
   const replaced = replace(expression, bound);
   if (replaced !== undefined) return replaced;
@@ -98,10 +98,10 @@ const rewriteItem = (
 });
 
 const rewriteSteps = (
-  steps: readonly SplatStep[],
+  steps: readonly SplatAccessStep[],
   rewriteChild: (part: Expression) => Expression,
-): readonly SplatStep[] =>
-  steps.map((step): SplatStep => {
+): readonly SplatAccessStep[] =>
+  steps.map((step): SplatAccessStep => {
     if (step.kind === "index") return { ...step, key: rewriteChild(step.key) };
     return step.kind === "splat" ? { ...step, steps: rewriteSteps(step.steps, rewriteChild) } : step;
   });
@@ -109,7 +109,7 @@ const rewriteSteps = (
 function rewriteFor(
   expression: ForExpression,
   replace: ExpressionReplacer,
-  bound: BoundNames,
+  bound: LoopVariableNames,
 ): ForExpression {
   const inner = addBoundNames(bound, expression);
   const rewriteChild = (part: Expression): Expression => rewriteExpression(part, replace, inner);
@@ -125,12 +125,16 @@ function rewriteFor(
 function rewriteParts(
   parts: readonly TemplatePart[],
   replace: ExpressionReplacer,
-  bound: BoundNames,
+  bound: LoopVariableNames,
 ): readonly TemplatePart[] {
   return parts.map((part) => rewritePart(part, replace, bound));
 }
 
-function rewritePart(part: TemplatePart, replace: ExpressionReplacer, bound: BoundNames): TemplatePart {
+function rewritePart(
+  part: TemplatePart,
+  replace: ExpressionReplacer,
+  bound: LoopVariableNames,
+): TemplatePart {
   switch (part.kind) {
     case "literal":
       return part;
@@ -172,8 +176,8 @@ export function rewriteBody(body: HclBody, rewrite: (expression: Expression) => 
  */
 export function visitExpression(
   expression: Expression,
-  visit: (expression: Expression, bound: BoundNames) => void,
-  bound: BoundNames = noBoundNames,
+  visit: (expression: Expression, bound: LoopVariableNames) => void,
+  bound: LoopVariableNames = noBoundNames,
 ): void {
   visit(expression, bound);
   forEachSubexpression(expression, bound, (part, inner) => visitExpression(part, visit, inner));

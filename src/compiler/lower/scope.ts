@@ -12,13 +12,13 @@ import {
 import type { SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 /** The error to report when a name is used in a scope where it is not available. */
-export interface OutOfScopeNameProblem {
+export interface OutOfScopeNameError {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
 
-export interface EachKeyValueBuilders {
+export interface ForEachExpressionBuilders {
   readonly key: (build: SyntaxNodeBuilder) => Expression;
   readonly value: (build: SyntaxNodeBuilder) => Expression;
 }
@@ -41,12 +41,12 @@ export interface CircuitNameScope {
   readonly host: (build: SyntaxNodeBuilder) => Expression;
   /** Builds a reference to the name of the current host. */
   readonly hostName: (build: SyntaxNodeBuilder) => Expression;
-  readonly each: EachKeyValueBuilders | OutOfScopeNameProblem;
+  readonly each: ForEachExpressionBuilders | OutOfScopeNameError;
   /**
    * Builds a reference to the facts resource, whose instances are keyed by host name. If `host.facts` is not allowed in
    * this scope, this property holds the error to report instead.
    */
-  readonly facts: ((build: SyntaxNodeBuilder) => Expression) | OutOfScopeNameProblem;
+  readonly facts: ((build: SyntaxNodeBuilder) => Expression) | OutOfScopeNameError;
 }
 
 /**
@@ -55,7 +55,7 @@ export interface CircuitNameScope {
  */
 export const generatedHostVariable = "conn3x_host";
 
-type CommonScopeFields = Pick<CircuitNameScope, "circuit" | "where" | "steps" | "modules" | "facts">;
+type SharedNameScopeFields = Pick<CircuitNameScope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
 /** The steps and modules that run before the current step, which may therefore refer to them. */
 export type EarlierStepsAndModules = Pick<CircuitNameScope, "steps"> & {
@@ -76,7 +76,7 @@ export const findMembersBefore = (
 /**
  * Creates the name resolution scope for a resource with one instance per host. In it, `host` compiles to `each.value`.
  */
-export function createHostScope(base: CommonScopeFields): CircuitNameScope {
+export function createHostScope(base: SharedNameScopeFields): CircuitNameScope {
   const host = (build: SyntaxNodeBuilder) => build.path("each", "value");
   const hostName = (build: SyntaxNodeBuilder) => build.path("each", "key");
   return { ...base, hostRoot: "each", host, hostName, each: { key: hostName, value: host } };
@@ -86,7 +86,7 @@ export function createHostScope(base: CommonScopeFields): CircuitNameScope {
  * Creates the name resolution scope for a step with `for_each`. In the generated resource, instance keys have the form
  * `HOST/KEY` and `each.value` is `{ host, key, value }`.
  */
-export const createHostKeyScope = (base: CommonScopeFields): CircuitNameScope => ({
+export const createHostKeyScope = (base: SharedNameScopeFields): CircuitNameScope => ({
   ...base,
   hostRoot: "each",
   host: (build) => build.path("each", "value", "host"),
@@ -107,7 +107,7 @@ const hostVariable = {
  * Creates the name resolution scope for a step's `for_each` argument. The argument is evaluated once per host, so it
  * can use `host` but not `each`.
  */
-export const createForEachScope = (base: CommonScopeFields): CircuitNameScope => ({
+export const createForEachScope = (base: SharedNameScopeFields): CircuitNameScope => ({
   ...base,
   ...hostVariable,
   each: {
@@ -123,7 +123,7 @@ export const createForEachScope = (base: CommonScopeFields): CircuitNameScope =>
  * `host`, but not to steps or facts, because the provider is configured before any resource exists.
  */
 export const createSecretScope = (
-  base: Pick<CommonScopeFields, "circuit" | "where">,
+  base: Pick<SharedNameScopeFields, "circuit" | "where">,
   ownKeys: boolean,
 ): CircuitNameScope => ({
   ...base,

@@ -9,7 +9,7 @@ import {
   type CircuitDeclaration,
   getAnnotations,
   type HandlerDeclaration,
-  type KindDeclaration,
+  type ResourceTypeDeclaration,
   type StepDeclaration,
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
@@ -18,13 +18,13 @@ import { resolveRunOn } from "../declare/run-on.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
-import { buildLoginBlock, circuitHostTarget, type LoginTargetHost } from "../hosts/login.ts";
-import type { CircuitSecrets } from "../hosts/secrets.ts";
+import { buildLoginBlock, circuitHostTarget, type SshTargetHost } from "../hosts/login.ts";
+import type { CircuitSshSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterRemovals } from "./later-package-removals.ts";
-import { buildManagedPaths, type CircuitWithFacts } from "./managed-paths.ts";
+import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,
@@ -36,16 +36,16 @@ import {
 import { buildAt } from "./syntax-builder.ts";
 import { buildHandlerCondition, buildTriggerEntry } from "./triggers.ts";
 
-export interface LoweringContext {
+export interface StepCompileContext {
   readonly circuit: CircuitDeclaration;
   readonly hosts: NormalisedHosts;
   readonly facts: CircuitNameScope["facts"];
-  readonly secrets: CircuitSecrets;
+  readonly secrets: CircuitSshSecrets;
   /**
    * Returns the other `circuit` blocks in the module. They are searched for managed paths that `purge` and `recurse`
    * must skip.
    */
-  readonly otherCircuits: () => readonly CircuitWithFacts[];
+  readonly otherCircuits: () => readonly CircuitWithHostFacts[];
   readonly report: DiagnosticCallback;
 }
 
@@ -77,7 +77,7 @@ const misplacedAdvice = {
 export function lowerStep(
   step: StepDeclaration,
   position: ExecutionOrderPosition,
-  context: LoweringContext,
+  context: StepCompileContext,
 ): Resource | undefined {
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return undefined;
@@ -152,7 +152,7 @@ function withCrossStepArgument(
   body: HclBody,
   step: StepDeclaration,
   scope: CircuitNameScope,
-  context: LoweringContext,
+  context: StepCompileContext,
 ): HclBody {
   const found = buildManagedPaths(step, scope, context) ?? buildLaterRemovals(step, scope, context.circuit);
   return found === undefined ? body : withAttribute(body, found);
@@ -162,7 +162,7 @@ function withCrossStepArgument(
 function buildForEach(
   step: StepDeclaration,
   setting: ReturnType<typeof createScopeBase>,
-  { circuit, report }: LoweringContext,
+  { circuit, report }: StepCompileContext,
 ): Expression {
   const build = buildAt(step.nameRange);
   const hosts = step.runOnce
@@ -189,7 +189,7 @@ export function lowerHandler(
   handler: HandlerDeclaration,
   notifying: readonly StepOrModuleCall[],
   position: ExecutionOrderPosition,
-  context: LoweringContext,
+  context: StepCompileContext,
 ): Resource | undefined {
   const { kind, settings } = handler;
   if (kind === undefined || settings === undefined) return undefined;
@@ -217,7 +217,7 @@ export function lowerHandler(
 }
 
 const createScopeBase = (
-  { circuit, facts }: LoweringContext,
+  { circuit, facts }: StepCompileContext,
   where: string,
   position: ExecutionOrderPosition,
 ) => ({
@@ -230,7 +230,7 @@ const createScopeBase = (
 function buildResourceIdentity(
   circuit: CircuitDeclaration,
   member: StepDeclaration | HandlerDeclaration,
-  kind: KindDeclaration,
+  kind: ResourceTypeDeclaration,
   origin: Omit<ResourceOrigin, "circuit" | "member" | "kind">,
 ) {
   const name = resourceName(circuit.name, member.name);
@@ -272,7 +272,7 @@ function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
 function withOnRemove(
   body: HclBody,
   step: StepDeclaration,
-  kind: KindDeclaration,
+  kind: ResourceTypeDeclaration,
   report: DiagnosticCallback,
 ): HclBody {
   const { onRemove } = step;
@@ -303,9 +303,9 @@ function withAttribute(body: HclBody, attribute: Attribute): HclBody {
 function withLogin(
   body: HclBody,
   member: StepDeclaration | HandlerDeclaration,
-  host: LoginTargetHost,
+  host: SshTargetHost,
   scope: CircuitNameScope,
-  { circuit, secrets, report }: LoweringContext,
+  { circuit, secrets, report }: StepCompileContext,
 ): HclBody {
   const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
   const sources = { member: member.ssh, host, circuit: circuit.ssh };
@@ -314,7 +314,7 @@ function withLogin(
   return { ...body, items: [...body.items, login] };
 }
 
-const unsupportedOnRemoveError = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
+const unsupportedOnRemoveError = (onRemove: Attribute, kind: ResourceTypeDeclaration): Diagnostic =>
   errorDiagnostic(
     "unsupported-on-remove",
     `"on_remove" is not supported for "${kind.name}"`,

@@ -43,7 +43,7 @@ export const loadConfiguration = (
   options: ConfigurationLoadOptions,
 ): Promise<Configuration> => loadDirectory(directory, [], { ...options, modules: new Map() });
 
-interface ConfigurationLoader extends ConfigurationLoadOptions {
+interface ConfigurationLoadContext extends ConfigurationLoadOptions {
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
@@ -56,7 +56,7 @@ interface ConfigurationLoader extends ConfigurationLoadOptions {
 async function loadDirectory(
   directory: string,
   callers: readonly string[],
-  loader: ConfigurationLoader,
+  loader: ConfigurationLoadContext,
 ): Promise<Configuration> {
   const { kinds } = loader;
   const isModule = callers.length > 0;
@@ -107,7 +107,7 @@ async function loadReadyMade(
   directory: string,
   block: Block,
   trail: readonly string[],
-  loader: ConfigurationLoader,
+  loader: ConfigurationLoadContext,
 ): Promise<LoadedModule> {
   const problem = await checkReadyMade(name, findSourceExpression(block));
   if (problem !== undefined) return { problem };
@@ -119,7 +119,7 @@ async function loadModule(
   directory: string,
   block: Block,
   trail: readonly string[],
-  loader: ConfigurationLoader,
+  loader: ConfigurationLoadContext,
 ): Promise<LoadedModule> {
   const range = findSourceExpression(block) ?? block.header;
   try {

@@ -58,7 +58,7 @@ export function mayHaveSkippedMember(
   return isOpen || labels.has(name);
 }
 
-export interface NamesInSkippedRanges {
+export interface NamesInUnparsedSource {
   readonly labels: ReadonlySet<string>;
   /** Whether `labels` may be incomplete, because a syntax error hid the name of a step or handler. */
   readonly isOpen: boolean;
@@ -72,7 +72,7 @@ export interface NamesInSkippedRanges {
 export function findSkippedNames(
   { block, steps, handlers }: CircuitDeclaration,
   role?: "step" | "handler",
-): NamesInSkippedRanges {
+): NamesInUnparsedSource {
   const other = role === "step" ? "handler" : role === "handler" ? "step" : undefined;
   const written = findPossibleMembers(block).filter(({ type }) => type !== other);
   const known = { step: steps, handler: handlers };

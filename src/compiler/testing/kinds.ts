@@ -1,9 +1,9 @@
 /** @module Defines a few minimal kinds, so that compiler tests do not depend on the real ones. */
 import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
 import { dynamic, string } from "../../values/schema/schema.ts";
-import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
+import type { KindRegistry, ResourceTypeDeclaration } from "../declare/declaration.ts";
 
-const file: KindDeclaration = {
+const file: ResourceTypeDeclaration = {
   role: "step",
   name: "file",
   type: "conn3x_file",
@@ -17,7 +17,7 @@ const file: KindDeclaration = {
   }),
 };
 
-const widget: KindDeclaration = {
+const widget: ResourceTypeDeclaration = {
   role: "step",
   name: "widget",
   type: "conn3x_widget",
@@ -36,7 +36,7 @@ const widget: KindDeclaration = {
   },
 };
 
-const service: KindDeclaration = {
+const service: ResourceTypeDeclaration = {
   role: "action",
   name: "service",
   type: "conn3x_service_action",
@@ -49,7 +49,7 @@ const service: KindDeclaration = {
 
 const commandSettings = { run: string({ required: true, description: "The command to run." }) };
 
-const command: KindDeclaration = {
+const command: ResourceTypeDeclaration = {
   role: "step",
   name: "command",
   type: "conn3x_command",
@@ -59,7 +59,7 @@ const command: KindDeclaration = {
   }),
 };
 
-const commandAction: KindDeclaration = {
+const commandAction: ResourceTypeDeclaration = {
   role: "action",
   name: "command",
   type: "conn3x_command_action",
@@ -69,7 +69,7 @@ const commandAction: KindDeclaration = {
   }),
 };
 
-const facts: KindDeclaration = {
+const facts: ResourceTypeDeclaration = {
   role: "step",
   name: "facts",
   type: "conn3x_facts",

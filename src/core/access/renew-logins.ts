@@ -2,8 +2,8 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError, type Session, type SessionLoginControl } from "../../host/ssh/index.ts";
-import type { RenewLoginsOperation } from "../../resources/framework/operation.ts";
+import { HostError, type Session, type SshReloginControl } from "../../host/ssh/index.ts";
+import type { ReconnectSshOperation } from "../../resources/framework/operation.ts";
 
 /** The callback that receives warnings, or undefined to discard them. */
 export type WarningReporter = DiagnosticCallback | undefined;
@@ -14,7 +14,7 @@ export type WarningReporter = DiagnosticCallback | undefined;
  */
 export const renewLogins = (
   session: Session,
-  { user }: RenewLoginsOperation,
+  { user }: ReconnectSshOperation,
   reportWarning: WarningReporter,
 ): Promise<void> =>
   renewMatchingLogins(session, (access) => user === undefined || access.actsAs(user), reportWarning);
@@ -26,10 +26,10 @@ export const renewLogins = (
  */
 export async function renewMatchingLogins(
   { login, access }: Session,
-  isAffected: (access: SessionLoginControl) => boolean,
+  isAffected: (access: SshReloginControl) => boolean,
   reportWarning: WarningReporter,
 ): Promise<void> {
-  const renew = async (one: SessionLoginControl): Promise<void> => {
+  const renew = async (one: SshReloginControl): Promise<void> => {
     try {
       await one.logInAgain();
     } catch (error) {

@@ -8,16 +8,16 @@ import type { Session } from "../../host/ssh/index.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /**
  * Runs `work` while holding the step's lock on the host, so that two steps never edit the same file concurrently, for
- * example. The lock key comes from {@link AnyStepKind.exclusive}.
+ * example. The lock key comes from {@link AnyStepImplementation.exclusive}.
  */
 export function withApplyLock<T>(
   context: ProviderContext,
   session: Session,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   object: PlainObject,
   work: () => Promise<T>,
 ): Promise<T> {
@@ -31,7 +31,7 @@ export function withApplyLock<T>(
 export function lockKey(
   context: ProviderContext,
   session: Session,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   object: PlainObject,
 ): string | undefined {
   const key = kind.exclusive?.(object);

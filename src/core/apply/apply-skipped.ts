@@ -7,7 +7,7 @@ import { isNull } from "../../values/value.ts";
 import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
@@ -17,7 +17,7 @@ import { removeStep } from "./remove-step.ts";
  */
 export async function applySkipped(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned, prior } = request;

@@ -16,7 +16,7 @@ import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { plainField, plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
@@ -54,7 +54,7 @@ import { assertUnchangedSincePlan } from "./preflight-check.ts";
  */
 export async function applyStep(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   try {
@@ -72,7 +72,7 @@ export async function applyStep(
  */
 export function createStepApply(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
 ): StepApplyContext {
   const warnings: Diagnostic[] = [];
@@ -96,7 +96,7 @@ export function createStepApply(
 }
 
 /** Checks whether an existing instance is planned with a different host address. */
-export function hasMoved(kind: AnyStepKind, request: ApplyRequest): boolean {
+export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
   return (
     !isCreate(request) && hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
@@ -271,7 +271,7 @@ function needsRecreation(
  * the next apply notifies handlers, even if the host is up to date by then.
  */
 function partialUpdateResponse(
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
   failure: ApplyResponse,
 ): ApplyResponse {
@@ -284,7 +284,7 @@ function partialUpdateResponse(
  * Returns the private state to store after an apply. Drift under `mode = "warn"` is not reverted, so it must stay
  * recorded. Otherwise the next plan would mistake it for a configuration change.
  */
-function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): PrivateData {
+function privateDataAfterApply(kind: AnyStepImplementation, request: ApplyRequest): PrivateData {
   const {
     unsettled: _unsettled,
     imported: _imported,
@@ -303,7 +303,11 @@ function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): Privat
  * Checks whether the managed object exists on the host. An unreadable object is assumed to exist, so that Conn3x does
  * not record it as its own creation and delete it later.
  */
-const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, desired: PlainObject): boolean =>
+const countsAsExisting = (
+  kind: AnyStepImplementation,
+  found: ReadResult<unknown>,
+  desired: PlainObject,
+): boolean =>
   found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
 
 /**
@@ -322,7 +326,7 @@ async function mayExistOnHost(work: StepApplyContext): Promise<boolean> {
  * Returns the desired settings of a step, which are its planned values with unknown values replaced by null. Write-only
  * settings and flags that only permit an operation are taken from the configuration instead.
  */
-function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): PlainObject {
+function desiredSettings(kind: AnyStepImplementation, { planned, config }: ApplyRequest): PlainObject {
   const known = plainEntries(getFields(planned)!, (value, name) =>
     isWhollyKnown(value) ? plainField(value, name) : null,
   );
@@ -330,7 +334,11 @@ function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): 
 }
 
 /** Returns the planned resource state with its unknown values replaced by the values observed after the apply. */
-function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcome }: ConvergeResult): Value {
+function fillUnknownValues(
+  kind: AnyStepImplementation,
+  planned: Value,
+  { observed, outcome }: ConvergeResult,
+): Value {
   const plain = plainObject(planned);
   const filled = plainEntries(getFields(planned)!, (value, name) => {
     if (name === "id") return resolveId(kind, plain);
@@ -359,7 +367,7 @@ function nextRevision(
  */
 function partialCreateResponse(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
   data: PrivateData,
   { diagnostics }: ApplyResponse,

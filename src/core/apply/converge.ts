@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { OperationOutcome } from "../../resources/framework/kind.ts";
+import type { StepOperationsOutcome } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -16,7 +16,7 @@ import { plainObject } from "../object-conversion.ts";
 import { assertAdoptable } from "../objects/adoption.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import { type AnyStepKind, exactNames } from "../read/step-facts.ts";
+import { type AnyStepImplementation, exactNames } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { lockKey } from "./apply-lock.ts";
@@ -37,7 +37,7 @@ export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || w
  * Returns the names of the settings that an update must leave unchanged on the host, such as those in `drift.ignore`.
  */
 export const getIgnoredSettings = (
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   { planned, prior }: ApplyRequest,
 ): ReadonlySet<string> => findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
 
@@ -45,7 +45,7 @@ export const getIgnoredSettings = (
 export interface StepApplyContext {
   readonly context: ProviderContext;
   readonly session: Session;
-  readonly kind: AnyStepKind;
+  readonly kind: AnyStepImplementation;
   readonly desired: PlainObject;
   readonly request: ApplyRequest;
   readonly progress: OperationRunState & RunningCommandCheckOptions;
@@ -58,7 +58,7 @@ export interface ConvergeResult {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
   readonly observed: PlainObject;
-  readonly outcome: OperationOutcome | undefined;
+  readonly outcome: StepOperationsOutcome | undefined;
   readonly idle?: boolean;
 }
 
@@ -66,7 +66,10 @@ export interface ConvergeResult {
  * Returns a resource's settings from the prior state, in the form that is passed to the resource type's hooks. Returns
  * undefined for a create.
  */
-export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): PlainObject | undefined =>
+export const getStoredSettings = (
+  kind: AnyStepImplementation,
+  request: ApplyRequest,
+): PlainObject | undefined =>
   isCreate(request)
     ? undefined
     : withExplicitSettingsOnly(

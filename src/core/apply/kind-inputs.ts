@@ -4,7 +4,7 @@ import { getFields } from "../../revision/proposed-object.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PlannedPrivateData } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
@@ -13,7 +13,7 @@ import type { PrivateData } from "../stored/private-data.ts";
  * read from the host from being treated as managed.
  */
 export function withExplicitSettingsOnly(
-  { explicitOnly = [] }: AnyStepKind,
+  { explicitOnly = [] }: AnyStepImplementation,
   prior: PlainObject,
   { claimed = [] }: PrivateData,
 ): PlainObject {
@@ -27,7 +27,7 @@ export function withExplicitSettingsOnly(
  * @param after the object after the apply
  */
 export const listExplicitSettings = (
-  { explicitOnly = [] }: AnyStepKind,
+  { explicitOnly = [] }: AnyStepImplementation,
   config: Value,
   prior: PlainObject | undefined,
   after: PlainObject,
@@ -43,7 +43,7 @@ export const listExplicitSettings = (
  * values are taken from the configuration.
  */
 export function withAdvisorySettings(
-  { permissionOnly: advice = [] }: AnyStepKind,
+  { permissionOnly: advice = [] }: AnyStepImplementation,
   object: PlainObject,
   config: Value,
 ): PlainObject {
@@ -59,7 +59,7 @@ export function withAdvisorySettings(
 export const getPlannedRemovals = (
   { plannedChanges }: ProviderContext,
   host: string,
-  { type }: AnyStepKind,
+  { type }: AnyStepImplementation,
   { shown }: PlannedPrivateData = {},
 ): PlannedRemovals => ({
   named: plannedChanges.removedNames(host, type),

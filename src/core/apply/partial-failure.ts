@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { toDiagnostic } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** The progress of a step's operations. */
 export interface OperationProgress {
@@ -22,7 +22,7 @@ export interface OperationProgress {
  * started, because it may have failed halfway through.
  */
 export const hasTouchedHost = (
-  { program }: AnyStepKind,
+  { program }: AnyStepImplementation,
   error: unknown,
   { done, beganCommand = false }: OperationProgress,
 ): boolean =>
@@ -36,7 +36,11 @@ export const mayStillBeRunning = (error: unknown): boolean =>
  * Converts the error of a failed step into a diagnostic. For a plug-in, the detail also states whether the host may
  * have changed.
  */
-export function applyDiagnostic(kind: AnyStepKind, error: unknown, progress: OperationProgress): Diagnostic {
+export function applyDiagnostic(
+  kind: AnyStepImplementation,
+  error: unknown,
+  progress: OperationProgress,
+): Diagnostic {
   const diagnostic = toDiagnostic(error);
   const withSentence = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
   const isFault = error instanceof ThirdPartyCodeError;

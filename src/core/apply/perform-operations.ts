@@ -20,9 +20,9 @@ import { applyWithRollback } from "../access/apply-with-rollback.ts";
 import { renewLogins } from "../access/renew-logins.ts";
 import { unwrapSettled } from "../concurrency.ts";
 import {
+  type HostOperationFailure,
   immutableFileAdvice,
   isNotPermitted,
-  type OperationFailure,
   operationError,
 } from "../hosts/host-diagnostics.ts";
 import { logOptions } from "../hosts/query-host.ts";
@@ -338,7 +338,7 @@ const getFailureStatus = ({ status, cause }: CommandResponse, isQuiet: boolean) 
 
 function operationFailure(
   { login }: Session,
-  operation: Pick<OperationFailure, "purpose" | "subject" | "hasStarted">,
+  operation: Pick<HostOperationFailure, "purpose" | "subject" | "hasStarted">,
   { status, cause }: ReturnType<typeof getFailureStatus>,
   shown: readonly string[],
   advice: string | undefined,

@@ -16,7 +16,7 @@ import { plainObject } from "../object-conversion.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { getSshBlock } from "./apply-response.ts";
 
 /**
@@ -26,7 +26,7 @@ import { getSshBlock } from "./apply-response.ts";
  */
 export async function assertUnchangedSincePlan(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   session: Session,
   request: ApplyRequest,
 ): Promise<void> {

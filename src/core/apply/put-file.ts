@@ -5,7 +5,7 @@ import {
   hiddenFromLog,
   type NewFileUploadRequest,
   PipelineAbortedError,
-  type PipelineSlot,
+  type RequestPipelinePosition,
   type Session,
 } from "../../host/ssh/index.ts";
 import type { PutOperation } from "../../resources/framework/operation.ts";
@@ -14,7 +14,7 @@ import { loadLocalContent } from "./local-content.ts";
 /** Options for pipelining an operation with other requests in the host's persistent shell. */
 export interface OperationPipelineOptions {
   readonly onQueued?: (() => void) | undefined;
-  readonly link?: PipelineSlot | undefined;
+  readonly link?: RequestPipelinePosition | undefined;
 }
 
 /**
@@ -57,7 +57,7 @@ const hideValidationOutput = ({ code, host, started, failureCause }: HostError, 
 export function putNewFiles(
   session: Session,
   files: readonly NewFileUploadRequest[],
-  link: PipelineSlot | undefined,
+  link: RequestPipelinePosition | undefined,
 ): readonly Promise<undefined>[] {
   const result = session.putNew(files, link);
   return files.map(async (_, i) => {

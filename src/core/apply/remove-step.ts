@@ -15,7 +15,7 @@ import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
@@ -34,7 +34,7 @@ import { verifyRemoval } from "./verify-object.ts";
  */
 export async function removeStep(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
@@ -75,7 +75,7 @@ export async function removeStep(
 }
 
 interface ObjectRemovalRequest {
-  readonly kind: AnyStepKind;
+  readonly kind: AnyStepImplementation;
   readonly prior: PlainObject;
   readonly data: PrivateData;
   readonly request: ApplyRequest;
@@ -128,14 +128,18 @@ async function removeLocked(
     : undefined;
 }
 
-const writtenByAnotherWarning = ({ login }: Session, kind: AnyStepKind, prior: PlainObject): Diagnostic =>
+const writtenByAnotherWarning = (
+  { login }: Session,
+  kind: AnyStepImplementation,
+  prior: PlainObject,
+): Diagnostic =>
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
     `${kind.id.of(prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
   );
 
-const incompleteRemovalWarning = (kind: AnyStepKind, prior: PlainObject): Diagnostic =>
+const incompleteRemovalWarning = (kind: AnyStepImplementation, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "incomplete-removal",
     "Object was not completely removed",

@@ -30,7 +30,7 @@ export interface RestartTracker {
   recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
 }
 
-interface HostActivity {
+interface HostRestartHistory {
   /** The number of times that a change other than a restart or reload has started or ended. */
   changes: number;
   /** For each service, the value of the host's change counter when its last restart began. */
@@ -43,9 +43,13 @@ interface HostActivity {
 const changesPerStep = 2;
 
 export function createRestartTracker(): RestartTracker {
-  const hosts = new Map<string, HostActivity>();
-  const getHost = (name: string): HostActivity => {
-    const host: HostActivity = hosts.get(name) ?? { changes: 0, renewed: new Map(), started: new Map() };
+  const hosts = new Map<string, HostRestartHistory>();
+  const getHost = (name: string): HostRestartHistory => {
+    const host: HostRestartHistory = hosts.get(name) ?? {
+      changes: 0,
+      renewed: new Map(),
+      started: new Map(),
+    };
     hosts.set(name, host);
     return host;
   };

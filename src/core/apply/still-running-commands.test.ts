@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
-import type { CommandOwnerProject, RunCommandRequest, Session } from "../../host/ssh/session.ts";
+import type { RunCommandRequest, RunningCommandOrigin, Session } from "../../host/ssh/session.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { InstanceFailure } from "../provider-context.ts";
 import { scriptedSession } from "../testing/session.ts";
@@ -10,7 +10,7 @@ import { waitForEarlierCommands } from "./still-running-commands.ts";
 /** Creates a session that reports an earlier command as running for the given number of polls. */
 function busySession(
   times: number,
-  runner: CommandOwnerProject = "ours",
+  runner: RunningCommandOrigin = "ours",
 ): { session: Session; asked: RunCommandRequest[][] } {
   const queries: RunCommandRequest[][] = [];
   let left = times;

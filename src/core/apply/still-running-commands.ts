@@ -5,7 +5,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { CommandOwnerProject, RunCommandRequest, Session } from "../../host/ssh/index.ts";
+import type { RunCommandRequest, RunningCommandOrigin, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -71,7 +71,7 @@ function maxWaitSeconds({ login }: Session, requests: readonly RunCommandRequest
 }
 
 const ownerDescriptions: Readonly<
-  Record<CommandOwnerProject, { readonly run: string; readonly it: string }>
+  Record<RunningCommandOrigin, { readonly run: string; readonly it: string }>
 > = {
   ours: { run: "an interrupted run", it: "a command from an interrupted run" },
   others: { run: "another project's run", it: "a command from another project's run" },
@@ -79,7 +79,7 @@ const ownerDescriptions: Readonly<
 
 const waitedWarning = (
   { login }: Session,
-  owner: CommandOwnerProject,
+  owner: RunningCommandOrigin,
   purposes: string,
   seconds: number,
 ): Diagnostic =>
@@ -89,7 +89,7 @@ const waitedWarning = (
     `${login.host}: ${ownerDescriptions[owner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
   );
 
-const interruptedError = ({ login }: Session, owner: CommandOwnerProject, purposes: string): Diagnostic =>
+const interruptedError = ({ login }: Session, owner: RunningCommandOrigin, purposes: string): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
     "Run interrupted",
@@ -98,7 +98,7 @@ const interruptedError = ({ login }: Session, owner: CommandOwnerProject, purpos
 
 const stillRunningError = (
   { login }: Session,
-  owner: CommandOwnerProject,
+  owner: RunningCommandOrigin,
   purposes: string,
   seconds: number,
 ): Diagnostic =>

@@ -3,10 +3,10 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { verifyObject } from "./verify-object.ts";
 
-const service = kinds.get("conn3x_service") as AnyStepKind;
+const service = kinds.get("conn3x_service") as AnyStepImplementation;
 const unset = Object.fromEntries(Object.keys(service.schema.attributes).map((name) => [name, null]));
 const stopped = {
   init: "systemd",

@@ -11,7 +11,7 @@ import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
 
 /**
  * Compares the facts that were read after an apply with the desired settings.
@@ -19,7 +19,7 @@ import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-fa
  * @throws InstanceFailure if the object is unreadable, missing or not in the desired state
  */
 export function verifyObject(
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   desired: PlainObject,
   after: ReadResult<unknown>,
   show: Show,
@@ -83,7 +83,11 @@ const formatValue = (value: Plain | undefined): string =>
  * Verifies that a removed object no longer exists.
  * @throws InstanceFailure if the object still exists or cannot be read
  */
-export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: ReadResult<unknown>): void {
+export function verifyRemoval(
+  kind: AnyStepImplementation,
+  prior: PlainObject,
+  after: ReadResult<unknown>,
+): void {
   const mismatch = mismatchFailureFactory(kind, prior, after, hideValues);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
   if (after.state === "present" && belongsToInstance(kind, after.facts, prior))
@@ -91,7 +95,7 @@ export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: Read
 }
 
 const mismatchFailureFactory =
-  (kind: AnyStepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
+  (kind: AnyStepImplementation, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem, setting?: string): InstanceFailure => {
     // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =

@@ -12,7 +12,7 @@ import { InstanceFailure } from "../provider-context.ts";
  */
 const maxResponseSeconds = 20;
 
-export interface WaitOptions {
+export interface HostWaitOptions {
   /** Aborted when the user interrupts the run. This cancels the wait, unless the host is rebooting. */
   readonly stopping?: AbortSignal;
   /** The function that sleeps between polls. Tests replace it to avoid real delays. */
@@ -30,7 +30,7 @@ export interface WaitOptions {
 export async function waitFor(
   session: Session,
   operation: WaitOperation,
-  { isQuiet = false, pause = defaultPause, ...waiting }: WaitOptions,
+  { isQuiet = false, pause = defaultPause, ...waiting }: HostWaitOptions,
 ): Promise<CommandResponse> {
   // Ignore interrupts during a reboot. If its completion were not recorded, the next run would reboot the host again.
   const stopping = operation.reconnect ? undefined : waiting.stopping;

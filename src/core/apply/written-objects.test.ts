@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { createCanonicalNames } from "../read/canonical-names.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { createWrittenObjects } from "./written-objects.ts";
 
-const file = kinds.get("conn3x_file") as AnyStepKind;
-const command = kinds.get("conn3x_command") as AnyStepKind;
+const file = kinds.get("conn3x_file") as AnyStepImplementation;
+const command = kinds.get("conn3x_command") as AnyStepImplementation;
 const object = (path: string, revision: string) => ({ path, id: path, revision });
 
 test("attributes an object that was written with a different revision to another instance", () => {
@@ -39,7 +39,7 @@ test("recognises an object under an alias of its path", () => {
   names.record("h", { "/var/run/a": "/run/a" });
   expect(objects.isWrittenByAnother("h", file, old)).toBe(true);
   expect(objects.isWrittenByAnother("g", file, old)).toBe(false);
-  const line = kinds.get("conn3x_line") as AnyStepKind;
+  const line = kinds.get("conn3x_line") as AnyStepImplementation;
   names.record("h", { "/var/run/l": "/run/l" });
   objects.recordWrite("h", line, object("/run/l:^a", "new"));
   expect(objects.isWrittenByAnother("h", line, object("/var/run/l:^a", "old"))).toBe(true);

@@ -6,30 +6,32 @@
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { canonicalId } from "../objects/object-identity.ts";
-import { type CanonicalNames, createCanonicalNames } from "../read/canonical-names.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import { type CanonicalNameCache, createCanonicalNames } from "../read/canonical-names.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** Tracks the files, packages and other objects that this process has created or updated on each host. */
-export interface WrittenObjects {
+export interface WrittenObjectTracker {
   /**
    * Records that a step has written an object such as a file. The step's `revision` attribute is stored to identify the
    * writer.
    */
-  recordWrite(host: string, kind: AnyStepKind, object: PlainObject): void;
+  recordWrite(host: string, kind: AnyStepImplementation, object: PlainObject): void;
   /**
    * Checks whether a different resource instance has written this object, such as a file, during this run. The
    * replacement of an instance counts as a different instance.
    */
-  isWrittenByAnother(host: string, kind: AnyStepKind, object: PlainObject): boolean;
+  isWrittenByAnother(host: string, kind: AnyStepImplementation, object: PlainObject): boolean;
   /** Records that an object was removed from its host. */
-  recordRemoval(host: string, kind: AnyStepKind, object: PlainObject): void;
+  recordRemoval(host: string, kind: AnyStepImplementation, object: PlainObject): void;
 }
 
 /**
  * Creates an empty tracker for the files and other objects that an apply writes.
  * @param names resolves aliases, such as symlinked paths, to one canonical name
  */
-export function createWrittenObjects(names: CanonicalNames = createCanonicalNames()): WrittenObjects {
+export function createWrittenObjects(
+  names: CanonicalNameCache = createCanonicalNames(),
+): WrittenObjectTracker {
   /** For each written object, the `revision` attribute of the resource instance that wrote it last. */
   const written = new Map<string, Plain>();
   return {
@@ -54,7 +56,7 @@ export function createWrittenObjects(names: CanonicalNames = createCanonicalName
  */
 function objectKey(
   host: string,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   object: PlainObject,
   names: RealNames,
 ): string | undefined {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sshBlock } from "../../host/login/index.ts";
-import type { Login } from "../../host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../host/ssh/login/login.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { mapOf, stringType } from "../../values/type.ts";
@@ -36,12 +36,12 @@ describe("loginFromBlocks", () => {
       block({ address: "a", bastion: [gate, { address: "second", host_key: "k" }] }),
     );
     expect(login).toMatchObject({ bastions: [gate, { address: "second", hostKey: "k" }] });
-    expect(Object.keys((login as Login).bastions![1]!)).toEqual(["address", "hostKey"]);
+    expect(Object.keys((login as SshLoginSettings).bastions![1]!)).toEqual(["address", "hostKey"]);
   });
 
   test("replaces the entire jump path if a later block sets one", () => {
     const outer = block({ address: "a", bastion: [gate, gate] });
-    const inner = (settings: PlainObject) => loginFromBlocks(outer, block(settings)) as Login;
+    const inner = (settings: PlainObject) => loginFromBlocks(outer, block(settings)) as SshLoginSettings;
     expect(inner({ bastion: [{ address: "other" }] }).bastions).toEqual([{ address: "other" }]);
     expect(inner({ proxy_jump: "none" })).toMatchObject({ proxyJump: "none" });
     expect(inner({ proxy_jump: "none" }).bastions).toBeUndefined();

@@ -5,15 +5,15 @@
 
 import {
   findCircuitLogin,
-  type LoginProblem,
+  type LoginSettingsProblem,
   mergeLoginSettings,
   missingEntryAdvice,
 } from "../../host/login/index.ts";
-import { type Login, resolveLogin } from "../../host/ssh/index.ts";
+import { resolveLogin, type SshLoginSettings } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 
 /** The SSH connection settings in the provider configuration. */
-export interface ProviderLogins {
+export interface ProviderSshSettings {
   /**
    * The provider's `ssh` block, which holds the defaults for all resources. It is undefined until the provider is
    * configured.
@@ -28,9 +28,9 @@ export interface ProviderLogins {
  * @param block the resource's `ssh` block, or undefined or null if it is omitted
  */
 export function resolveConfiguredLogin(
-  { sshDefaults, circuitLogins }: ProviderLogins,
+  { sshDefaults, circuitLogins }: ProviderSshSettings,
   block: Value | undefined,
-): Login | LoginProblem {
+): SshLoginSettings | LoginSettingsProblem {
   const secrets = findCircuitLogin(circuitLogins, block);
   if (secrets !== undefined && "problem" in secrets) return secrets;
   const login = loginFromBlocks(sshDefaults, secrets, block);
@@ -43,7 +43,9 @@ export function resolveConfiguredLogin(
  * Merges `ssh` blocks into one set of connection settings. Later blocks override earlier ones. See
  * {@link mergeLoginSettings}.
  */
-export function loginFromBlocks(...blocks: readonly (Value | undefined)[]): Login | LoginProblem {
+export function loginFromBlocks(
+  ...blocks: readonly (Value | undefined)[]
+): SshLoginSettings | LoginSettingsProblem {
   const settings = mergeLoginSettings(...blocks);
   return "problem" in settings ? settings : resolveLogin(settings);
 }

@@ -1,18 +1,18 @@
 /** @module Creates the diagnostics for failed connections and failed operations on a host. */
 import {
   type Diagnostic,
-  type DiagnosticTitle,
+  type DiagnosticCodeAndSummary,
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import type { HostError, HostErrorCode, Login } from "../../host/ssh/index.ts";
+import type { HostError, HostErrorCode, SshLoginSettings } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { type ProviderLogins, resolveConfiguredLogin } from "./configured-login.ts";
+import { type ProviderSshSettings, resolveConfiguredLogin } from "./configured-login.ts";
 
-const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
+const titles: Readonly<Record<HostErrorCode, DiagnosticCodeAndSummary>> = {
   unreachable: { code: "host-unreachable", summary: "Host is unreachable" },
   login_refused: { code: "login-refused", summary: "Host refused the login" },
   host_key_changed: { code: "host-key-changed", summary: "Host key has changed" },
@@ -90,7 +90,7 @@ export const isNotPermitted = (message: string): boolean => message.includes("Op
 export const immutableFileAdvice =
   "If the effective user is root, the file or its directory may be immutable or append-only. Check with lsattr, and clear the attribute with chattr -i or chattr -a.";
 
-export interface OperationFailure {
+export interface HostOperationFailure {
   readonly host: string;
   /** The purpose of the operation as a verb phrase, such as `restart the service web`. */
   readonly purpose: string;
@@ -109,7 +109,7 @@ export interface OperationFailure {
 }
 
 /** Creates the error for an operation that ended with a non-zero status. */
-export function operationError(failure: OperationFailure): Diagnostic {
+export function operationError(failure: HostOperationFailure): Diagnostic {
   const { host, purpose, output, advice } = failure;
   const shortReason = describeFailure(failure);
   // If both streams are shown, each already has a heading.
@@ -120,7 +120,7 @@ export function operationError(failure: OperationFailure): Diagnostic {
   return purpose.includes("\n") ? error : { ...error, shortReason };
 }
 
-function describeFailure({ purpose, subject, status, hasStarted = true }: OperationFailure): string {
+function describeFailure({ purpose, subject, status, hasStarted = true }: HostOperationFailure): string {
   if (subject === undefined) return `could not ${purpose} (exit status ${status})`;
   return hasStarted ? `${subject} failed with exit status ${status}` : `${subject} could not be started`;
 }
@@ -146,7 +146,7 @@ const isPermissionProblem = ({ detail, failureCause }: Diagnostic): boolean =>
  * already root.
  */
 export function withPermissionAdvice<T extends Diagnostic>(
-  { user, become, becomeUser }: Pick<Login, "user" | "become" | "becomeUser">,
+  { user, become, becomeUser }: Pick<SshLoginSettings, "user" | "become" | "becomeUser">,
   diagnostic: T,
 ): T {
   if (!isPermissionProblem(diagnostic) || (become ? becomeUser : user) === "root") return diagnostic;
@@ -158,7 +158,7 @@ export function withPermissionAdvice<T extends Diagnostic>(
 
 /** Applies {@link withPermissionAdvice} to the errors of an apply. */
 export function withBecomeAdvice(
-  logins: ProviderLogins,
+  logins: ProviderSshSettings,
   request: ApplyRequest,
   response: ApplyResponse,
 ): ApplyResponse {

@@ -7,10 +7,10 @@ import { raw } from "../../host/shell/script.ts";
 import {
   HostError,
   hiddenFromLog,
-  type Login,
   type RequestLogOptions,
   type Session,
   type SessionPool,
+  type SshLoginSettings,
 } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe } from "../../resources/framework/operation.ts";
 import { queryUrl } from "./query-url.ts";
@@ -67,7 +67,7 @@ export const logOptions = (isQuiet: boolean, purpose: string): RequestLogOptions
  * Tests the SSH connection and returns true if the host is unreachable. Authentication and host key errors do not count
  * as unreachable.
  */
-export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {
+export async function isUnreachable(sessions: SessionPool, login: SshLoginSettings): Promise<boolean> {
   try {
     await sessions.session(login).query(raw(":"), { purpose: "check whether the host is reachable" });
     return false;

@@ -15,7 +15,7 @@ export interface ImportTarget {
 }
 
 /** A reference to a host by name, as in the import ID `CIRCUIT/HOST:IDENTITY`. */
-export interface CircuitHostReference {
+export interface ImportIdHostReference {
   /** The name of the `circuit` block that lists the host, optionally prefixed with a module address. */
   readonly circuit: string;
   readonly host: string;
@@ -40,7 +40,7 @@ export function parseSshImportId(id: string): ImportTarget | undefined {
 /** Parses an import ID of the form `CIRCUIT/HOST:IDENTITY`. Returns undefined for any other form. */
 export function parseCircuitImportId(
   id: string,
-): (CircuitHostReference & Pick<ImportTarget, "identity">) | undefined {
+): (ImportIdHostReference & Pick<ImportTarget, "identity">) | undefined {
   const match = /^([^/:]+)\/([A-Za-z0-9._-]+):(.+)$/.exec(id);
   if (match === null) return undefined;
   const [, circuit, host, identity] = match;

@@ -20,25 +20,25 @@ import { getSshBlock } from "../apply/apply-response.ts";
 import { plainObject } from "../object-conversion.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
 /** The resource type and host whose list items, such as SSH keys, are being tracked. */
-export interface ListItemScope {
+export interface ListItemTrackingScope {
   readonly context: ProviderContext;
   readonly session: Session;
-  readonly kind: AnyStepKind;
+  readonly kind: AnyStepImplementation;
 }
 
-const getRegistry = ({ context, session, kind }: ListItemScope) =>
+const getRegistry = ({ context, session, kind }: ListItemTrackingScope) =>
   context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
  * Returns the list items, such as SSH keys, that a step declares. The result is empty while those settings are
  * unknown.
  */
-function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
+function declaredMembers({ members, id }: AnyStepImplementation, object: Value): readonly string[] {
   const fields = getFields(object);
   if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
   return id.from.every((name) => isWhollyKnown(fields.get(name)!))
@@ -72,7 +72,7 @@ const addedMembers = (members: readonly string[], { added, existedBefore }: Priv
  * Records that this process ran the refresh. It will then also plan every resource on the host, so it knows all
  * declared list items, such as SSH keys.
  */
-export function recordRefresh(scope: ListItemScope): void {
+export function recordRefresh(scope: ListItemTrackingScope): void {
   if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
 }
 
@@ -104,14 +104,14 @@ export function recordPlannedMembers(
 }
 
 /** Checks whether another instance also declares the given list item, such as an SSH key. */
-const isShared = (scope: ListItemScope, prior: PlainObject, member: string): boolean =>
+const isShared = (scope: ListItemTrackingScope, prior: PlainObject, member: string): boolean =>
   getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
 
 /**
  * Removes the list items that another step also declares from the prior state, so that an update does not delete them
  * from the host.
  */
-export function withoutSharedMembers(scope: ListItemScope, prior: PlainObject): PlainObject {
+export function withoutSharedMembers(scope: ListItemTrackingScope, prior: PlainObject): PlainObject {
   return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
 }
 
@@ -120,7 +120,7 @@ export function withoutSharedMembers(scope: ListItemScope, prior: PlainObject): 
  * declares them. See `Members.withDeclared`.
  */
 export function withDeclaredMembers(
-  scope: ListItemScope,
+  scope: ListItemTrackingScope,
   prior: PlainObject,
   found: ReadResult<unknown>,
 ): ReadResult<unknown> {
@@ -135,7 +135,7 @@ export function withDeclaredMembers(
  * not add are only deleted with `on_remove = "delete"`.
  */
 export function withRemovableMembers(
-  scope: ListItemScope,
+  scope: ListItemTrackingScope,
   prior: PlainObject,
   data: PrivateData,
 ): PlainObject {
@@ -151,7 +151,7 @@ export function withRemovableMembers(
 }
 
 /** Stops tracking the list items, such as SSH keys, of a destroyed resource instance. */
-export function recordRemovedMembers(scope: ListItemScope, prior: PlainObject): void {
+export function recordRemovedMembers(scope: ListItemTrackingScope, prior: PlainObject): void {
   if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }
 
@@ -163,7 +163,7 @@ export function recordRemovedMembers(scope: ListItemScope, prior: PlainObject): 
  * @returns the private state, updated with the items that Conn3x added
  */
 export function recordAppliedMembers(
-  scope: ListItemScope,
+  scope: ListItemTrackingScope,
   { prior, plannedPrivate, inheritedPrivate }: ApplyRequest,
   { before, state }: { readonly before: ReadResult<unknown>; readonly state: Value },
   data: PrivateData,

@@ -12,7 +12,7 @@ import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { getIdentities } from "./object-identity.ts";
 
 /**
@@ -40,7 +40,11 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
  * `on_remove`, such as `command`, are skipped because they have nothing to adopt.
  * @throws InstanceFailure if the object is missing
  */
-export function assertAdoptable(kind: AnyStepKind, desired: PlainObject, found: ReadResult<unknown>): void {
+export function assertAdoptable(
+  kind: AnyStepImplementation,
+  desired: PlainObject,
+  found: ReadResult<unknown>,
+): void {
   // Read failures are reported by the resource implementation, so they are ignored here.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   const exists =

@@ -7,7 +7,7 @@ import { getFields } from "../../revision/proposed-object.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../object-conversion.ts";
-import { type ObjectChange, removesObject } from "./object-removal.ts";
+import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
 
 function getDataLossDeclaration(type: string) {
   const kind = kinds.get(type);
@@ -26,7 +26,7 @@ export function removalDeletesData(type: string, stored: Value): boolean {
 }
 
 /** Returns a clause such as "all data in the database is deleted", or undefined if the change deletes no data. */
-export function describeDataLoss(change: ObjectChange): string | undefined {
+export function describeDataLoss(change: PlannedObjectChange): string | undefined {
   const { type, decision, before, after } = change;
   const declaration = getDataLossDeclaration(type);
   if (declaration === undefined) return undefined;

@@ -7,7 +7,7 @@ import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/in
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { getFields, isEquivalentValue } from "../../revision/proposed-object.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, type PathStep } from "../../values/path.ts";
 import { fromPlain, toPlain } from "../../values/plain-data.ts";
@@ -125,7 +125,7 @@ const normalizeId = (id: string): string =>
 export function withProvisionalId(
   { schema }: Pick<PlannedInstance["type"], "schema">,
   config: Value,
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
 ): Value | undefined {
   const fields = getFields(config);
   const names = schema.attributes.id?.reveals ?? [];

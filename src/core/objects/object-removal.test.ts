@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { noPrivateData } from "../stored/private-data.ts";
 import { getKeepReason } from "./object-removal.ts";
 
-const steps = [...kinds.values()].filter((kind): kind is AnyStepKind => kind.role === "step");
+const steps = [...kinds.values()].filter((kind): kind is AnyStepImplementation => kind.role === "step");
 
 /** Returns the reason to keep an object that Conn3x created and that has only default settings. */
-const defaultKeepReason = (kind: AnyStepKind) => {
+const defaultKeepReason = (kind: AnyStepImplementation) => {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
   return getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
 };

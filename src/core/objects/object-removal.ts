@@ -7,11 +7,11 @@ import { getFields } from "../../revision/proposed-object.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /** The planned change to one resource instance, with its values before and after. */
-export interface ObjectChange {
+export interface PlannedObjectChange {
   /** The resource type, such as `conn3x_file`. */
   readonly type: string;
   readonly decision: Decision;
@@ -27,7 +27,7 @@ export interface ObjectChange {
  *
  * @returns `possibly` if `when` is only known after apply
  */
-export function removesObject({ decision, before, after }: ObjectChange): "yes" | "possibly" | "no" {
+export function removesObject({ decision, before, after }: PlannedObjectChange): "yes" | "possibly" | "no" {
   const { action } = decision;
   if (action === "none" || isNull(before) || wasSkipped(getFields(before))) return "no";
   if (action === "delete" || action === "replace") return "yes";
@@ -42,7 +42,7 @@ export function removesObject({ decision, before, after }: ObjectChange): "yes" 
  * the plan.
  */
 export function keepObject(
-  { decision, after }: Pick<ObjectChange, "decision" | "after">,
+  { decision, after }: Pick<PlannedObjectChange, "decision" | "after">,
   keeps: KeepOnHostReason,
 ): Decision {
   const { besides: _, ...withoutSideEffects } = decision;
@@ -57,7 +57,7 @@ export function keepObject(
  * deleted. By default, objects that Conn3x did not create are left in place.
  */
 export function getKeepReason(
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
 ): KeepOnHostReason | undefined {

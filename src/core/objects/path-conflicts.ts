@@ -117,16 +117,16 @@ export function knownSetting(planned: Value, name: string): Plain | undefined {
   return value !== undefined && isWhollyKnown(value) ? toPlain(value) : undefined;
 }
 
-interface PathSetting {
+interface PathValuedSetting {
   readonly setting: string;
   readonly occupies: Occupies;
   /** Returns the path that the setting specifies. The result is not a string if the path is unset or unknown. */
   readonly pathOf: (known: Parameters<Occupies>[0]) => Plain | undefined;
 }
 
-const getPathSettings = memoize((schema: ResourceSchema): readonly PathSetting[] => {
+const getPathSettings = memoize((schema: ResourceSchema): readonly PathValuedSetting[] => {
   const named = Object.entries(schema.attributes).flatMap(
-    ([setting, { occupies, default: defaultValue }]): PathSetting[] =>
+    ([setting, { occupies, default: defaultValue }]): PathValuedSetting[] =>
       occupies === undefined
         ? []
         : [
@@ -140,7 +140,7 @@ const getPathSettings = memoize((schema: ResourceSchema): readonly PathSetting[]
   return [...named, ...(schema.paths ?? []).map((path) => derivedSetting(schema, path))];
 });
 
-function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting {
+function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathValuedSetting {
   const names = settingsInPathPattern(path);
   return {
     setting: names[0] ?? "id",

@@ -4,7 +4,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
@@ -17,7 +17,7 @@ export interface PlannedInstance {
   /** The planned value of the resource, with sensitivity marks removed. */
   readonly planned: Value;
   /** The sensitive paths of the planned object. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
   /** The address of the instance, or another name for use in messages if the address is unknown. */
   readonly subject: StepIdentity;
   /**

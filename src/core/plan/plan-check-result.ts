@@ -11,7 +11,7 @@ import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** The result of checking a planned change against the host at plan time. */
 export interface PlanCheckResult {
@@ -38,7 +38,7 @@ export const emptyCheckResult: PlanCheckResult = { diagnostics: [] };
 
 /** Returns the side effects of a planned change, such as dependent packages that would also be removed. */
 export function getSideEffects(
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   found: ReadResult<unknown>,
   object: PlainObject,
   removals: PlannedRemovals,

@@ -19,7 +19,7 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
-import type { PlanDecisionResult } from "../../revision/decide-instance-action.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
@@ -29,14 +29,14 @@ import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
 import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../object-conversion.ts";
-import type { ExistingObjectRequest, ExistingObjectResponse } from "../provider.ts";
+import type { ObjectExistsRequest, ObjectExistsResponse } from "../provider.ts";
 import {
   getSession,
   InstanceFailure,
   type ProviderContext,
-  UnknownLoginFailure,
+  UnknownSshSettingsFailure,
 } from "../provider-context.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
@@ -49,7 +49,7 @@ import {
 } from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
-export interface PlanCheckInput extends PlanDecisionResult {
+export interface PlanCheckInput extends PlannedValuesAndAction {
   /** The resource's configuration, as passed in the plan request. */
   readonly config: Value;
   readonly local: LocalFiles;
@@ -148,7 +148,7 @@ export async function checkPlan(
  * `when` condition was previously false, or its ID has changed.
  */
 const isNewObject = (
-  action: PlanDecisionResult["decision"]["action"],
+  action: PlannedValuesAndAction["decision"]["action"],
   prior: Value,
   { id }: PlainObject,
 ): boolean =>
@@ -174,8 +174,8 @@ async function checkAction(
 export async function findExistingObject(
   context: ProviderContext,
   kind: Kind,
-  { config, planned }: ExistingObjectRequest,
-): Promise<ExistingObjectResponse> {
+  { config, planned }: ObjectExistsRequest,
+): Promise<ObjectExistsResponse> {
   const session = tryGetSession(context, planned);
   if (session === undefined || "diagnostics" in session || context.failedSessions.has(session)) return {};
   const object = withWriteOnly(kind.schema, plainObject(planned), config);
@@ -233,14 +233,14 @@ const readNeed = (
   );
 
 /** Checks whether a resource type has any attribute that can be read back from the host. */
-const readsHost = (kind: AnyStepKind): boolean =>
+const readsHost = (kind: AnyStepImplementation): boolean =>
   Object.values(kind.schema.attributes).some(({ observed }) => observed);
 
 /**
  * Fills in unknown attributes of a planned resource with values predicted from the host's current state. Attributes
  * marked `volatile` stay "known after apply".
  */
-function withPredictedValues(kind: AnyStepKind, planned: Value, wanted: PlainObject): Value {
+function withPredictedValues(kind: AnyStepImplementation, planned: Value, wanted: PlainObject): Value {
   const object = plainObject(planned);
   const known = Object.entries(wanted).filter(
     ([name]) => object[name] instanceof Unknown && !kind.schema.attributes[name]?.volatile,
@@ -256,7 +256,7 @@ const hashNames = (names: readonly string[]): string =>
  * state.
  */
 function describeExistingObject(
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   config: Value,
   object: PlainObject,
   found: ReadResult<unknown>,
@@ -286,7 +286,7 @@ function describeExistingObject(
  * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
  * as sensitive too.
  */
-function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject): Value {
+function existingObject(kind: AnyStepImplementation, planned: Value, observed: PlainObject): Value {
   return rebuild(planned, (value, step) => {
     const name = "attribute" in step ? step.attribute : "";
     const attribute = kind.schema.attributes[name];
@@ -305,7 +305,7 @@ function tryGetSession(context: ProviderContext, planned: Value): Session | Plan
   try {
     return getSession(context, getFields(planned)!.get("ssh"));
   } catch (error) {
-    if (error instanceof UnknownLoginFailure) return undefined;
+    if (error instanceof UnknownSshSettingsFailure) return undefined;
     if (error instanceof InstanceFailure) return { diagnostics: [error.diagnostic] };
     throw error;
   }

@@ -10,8 +10,8 @@ import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
   decide,
   decideDelete,
-  type PlanDecisionInput,
-  type PlanDecisionResult,
+  type InstancePlanInput,
+  type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -110,7 +110,7 @@ function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanReques
 function applyDeletesData(
   kind: Kind,
   config: Value,
-  { decision, planned }: PlanDecisionResult,
+  { decision, planned }: PlannedValuesAndAction,
   { facts }: PlanCheckResult,
 ): boolean {
   if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
@@ -135,7 +135,7 @@ function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string
 function plannedPrivate(
   kind: Kind,
   { priorPrivate }: PlanRequest,
-  { decision, planned }: PlanDecisionResult,
+  { decision, planned }: PlannedValuesAndAction,
   checkResult: PlanCheckResult,
 ): Uint8Array {
   if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
@@ -154,13 +154,13 @@ async function decideChange(
   kind: Kind,
   { config, prior, priorPrivate, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
   local: LocalFiles,
-): Promise<PlanDecisionResult> {
+): Promise<PlannedValuesAndAction> {
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
   const data = decodePrivate(kind.schema, priorPrivate);
   const applied = isNull(prior) ? prior : lastApplied(prior, data);
   const tree = await readLocalTree(kind, config);
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
-  const subject: PlanDecisionInput = {
+  const subject: InstancePlanInput = {
     config,
     prior,
     lastApplied: applied,

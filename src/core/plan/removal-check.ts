@@ -20,7 +20,7 @@ import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import {
   checkRelatedObject,
@@ -77,7 +77,7 @@ interface StoredObjectRemoval {
 
 async function checkAbsentState(
   context: ProviderContext,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   session: Session,
   { stored, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {

@@ -2,7 +2,7 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
-import { decide, type PlanDecisionInput } from "../../revision/decide-instance-action.ts";
+import { decide, type InstancePlanInput } from "../../revision/decide-instance-action.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/object-comparison.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -25,7 +25,7 @@ import { planWithId } from "./plan-resource.ts";
  */
 export async function findRevertedSettings(
   type: string,
-  objects: Pick<PlanDecisionInput, "config" | "prior" | "lastApplied">,
+  objects: Pick<InstancePlanInput, "config" | "prior" | "lastApplied">,
   substituted: readonly string[],
 ): Promise<ReadonlySet<string> | undefined> {
   const kind = kinds.get(type);

@@ -8,7 +8,7 @@ import type { InstanceIdBuilder } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** A per-host cache of canonical names, such as `/run/x` for `/var/run/x`. */
-export interface CanonicalNames {
+export interface CanonicalNameCache {
   record(host: string, names: RealNames | undefined): void;
   /** Returns all canonical names for a host, keyed by the names that were queried. */
   of(host: string): RealNames;
@@ -16,7 +16,7 @@ export interface CanonicalNames {
   resolve(host: string, name: string): string;
 }
 
-export function createCanonicalNames(): CanonicalNames {
+export function createCanonicalNames(): CanonicalNameCache {
   const byHost = new Map<string, Record<string, string>>();
   const of = (host: string): RealNames => byHost.get(host) ?? {};
   return {

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
-import { type FollowUpQuery, ResponseError } from "../../resources/framework/fact-query.ts";
+import { type FollowUpFactQuery, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 
 /** Creates a test kind whose facts are the words of the response, one word for each subject. */
-function createWordKind(closer?: FollowUpQuery<string>): StepKind<string> {
+function createWordKind(closer?: FollowUpFactQuery<string>): StepKind<string> {
   return {
     role: "step",
     name: "word",
@@ -88,7 +88,7 @@ describe("createFactReader", () => {
 
   test("runs a follow-up query if the facts require one", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
-    const closer: FollowUpQuery<string> = {
+    const closer: FollowUpFactQuery<string> = {
       buildProbe: (facts) => (facts === "B" ? { type: "command", script: "look" } : undefined),
       parse: ({ stdout }) => stdout.toString(),
     };
@@ -98,7 +98,7 @@ describe("createFactReader", () => {
   });
 
   test("reports an object as unreadable if its follow-up query times out", async () => {
-    const closer: FollowUpQuery<string> = {
+    const closer: FollowUpFactQuery<string> = {
       buildProbe: () => ({ type: "command", script: "look" }),
       parse: () => "closer",
     };
@@ -108,7 +108,7 @@ describe("createFactReader", () => {
   });
 
   test("reports an object as unreadable if its follow-up response cannot be parsed", async () => {
-    const closer: FollowUpQuery<string> = {
+    const closer: FollowUpFactQuery<string> = {
       buildProbe: () => ({ type: "script", script: script`look` }),
       parse: () => {
         throw new ResponseError("did not tell");

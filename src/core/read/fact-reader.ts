@@ -15,8 +15,8 @@ import {
   type ReadPurpose,
   type ReadResult,
   ResponseError,
+  type SharedFactLookup,
   type SharedFactQuery,
-  type SharedQueryLookup,
   unreadable,
   withRealNames,
 } from "../../resources/framework/fact-query.ts";
@@ -24,7 +24,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
-import { type CanonicalNames, createCanonicalNames, withHostIds } from "./canonical-names.ts";
+import { type CanonicalNameCache, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
@@ -36,14 +36,14 @@ export interface FactReader {
    */
   read<F, S extends Plain>(
     session: Session,
-    kind: ReadableKind<F, S>,
+    kind: ReadableResourceType<F, S>,
     object: PlainObject,
     look: ReadPurpose,
   ): Promise<ReadResult<F>>;
 }
 
 /** The subset of `StepKind` that is needed to read an object from a host. */
-export type ReadableKind<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
+export type ReadableResourceType<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
 type AnyFactQuery = SharedFactQuery<unknown, Plain>;
@@ -67,12 +67,12 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
  * Creates a reader that batches queries to hosts.
  * @param names the cache in which to record canonical names, such as resolved symlink paths
  */
-export function createFactReader(names: CanonicalNames = createCanonicalNames()): FactReader {
+export function createFactReader(names: CanonicalNameCache = createCanonicalNames()): FactReader {
   const ask = createQueryBatcher();
   return {
     async read<F, S extends Plain>(
       session: Session,
-      kind: ReadableKind<F, S>,
+      kind: ReadableResourceType<F, S>,
       object: PlainObject,
       look: ReadPurpose,
     ): Promise<ReadResult<F>> {
@@ -114,7 +114,7 @@ function createQueryBatcher() {
   return async <F>(
     session: Session,
     type: string,
-    { query, subject }: SharedQueryLookup<F>,
+    { query, subject }: SharedFactLookup<F>,
     key: unknown,
     acts: boolean,
   ) => {
@@ -128,18 +128,18 @@ function createQueryBatcher() {
 
 async function runSplitQuery<F>(
   { lookups, join }: CompositeFactQuery<F>,
-  ask: (part: SharedQueryLookup<unknown>) => Promise<ReadResult<unknown>>,
+  ask: (part: SharedFactLookup<unknown>) => Promise<ReadResult<unknown>>,
 ): Promise<ReadResult<F>> {
   const results = await Promise.all(lookups.map(ask));
   try {
-    return join(<A>(part: SharedQueryLookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
+    return join(<A>(part: SharedFactLookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
   } catch (error) {
     if (!isResponseError(error)) throw error;
     return asUnreadable(error);
   }
 }
 
-type QueriedItems = readonly (readonly [key: string, subject: Plain])[];
+type FactQueryItems = readonly (readonly [key: string, subject: Plain])[];
 
 /**
  * Reads all items of a batch, such as paths or package names, in one query. If the response cannot be parsed, each item
@@ -149,7 +149,7 @@ async function queryWithFallback(
   session: Session,
   type: string,
   facts: AnyFactQuery,
-  subjects: QueriedItems,
+  subjects: FactQueryItems,
   acts: boolean,
 ): Promise<ReadonlyMap<string, ReadResult<unknown>>> {
   try {
@@ -193,7 +193,7 @@ async function querySubjects(
   session: Session,
   type: string,
   facts: AnyFactQuery,
-  subjects: QueriedItems,
+  subjects: FactQueryItems,
   acts: boolean,
 ) {
   const queried = subjects.map(([, subject]) => subject);
@@ -243,7 +243,7 @@ const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), std
 
 async function runFollowUpQuery<F, S extends Plain>(
   session: Session,
-  { type, followUp: closer }: ReadableKind<F, S>,
+  { type, followUp: closer }: ReadableResourceType<F, S>,
   object: PlainObject,
   found: ReadResult<F>,
   look: ReadPurpose,

@@ -20,7 +20,12 @@ import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts"
 import { recordRefresh } from "../members/track-list-items.ts";
 import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
-import { getSession, type ProviderContext, toDiagnostic, UnknownLoginFailure } from "../provider-context.ts";
+import {
+  getSession,
+  type ProviderContext,
+  toDiagnostic,
+  UnknownSshSettingsFailure,
+} from "../provider-context.ts";
 import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
@@ -31,7 +36,7 @@ import {
   rememberApplied,
 } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
-import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**
  * Refreshes one resource instance from its host. Actions, such as a service restart, have no state on the host and are
@@ -82,7 +87,7 @@ function getReadEndpoint({ login, current }: ReadRequest): Pick<PrivateData, "re
  */
 function readFailureDiagnostic(error: unknown): Diagnostic {
   if (error instanceof HostError && error.hostDown) return hostWarning(error);
-  if (!(error instanceof UnknownLoginFailure)) return toDiagnostic(error);
+  if (!(error instanceof UnknownSshSettingsFailure)) return toDiagnostic(error);
   const { detail } = error.diagnostic;
   return warningDiagnostic(
     "host-not-yet-known",
@@ -154,7 +159,7 @@ const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => 
  * fstab entry.
  */
 const isPartlyCreated = (
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   data: PrivateData,
   planned: PlannedPrivateData,
   found: ReadResult<unknown>,
@@ -171,7 +176,7 @@ const isPartlyCreated = (
 async function buildReadResponse(
   { hashes }: ProviderContext,
   request: ReadRequest,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   {
     applied,
     data,
@@ -223,7 +228,7 @@ async function buildReadResponse(
  * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
  */
 function describeDrift(
-  { differences: hooks }: AnyStepKind,
+  { differences: hooks }: AnyStepImplementation,
   expected: PlainObject,
   found: PlainObject,
   facts: unknown,

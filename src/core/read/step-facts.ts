@@ -3,14 +3,14 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 
 /** The implementation of any step type, such as `file` or `package`. */
-export type AnyStepKind = StepKind<unknown, Plain>;
+export type AnyStepImplementation = StepKind<unknown, Plain>;
 
 /**
  * Checks whether the object found on the host is the one that this resource instance manages.
  * @param isCreatedByConn3x whether Conn3x is known to have created the object
  */
 export const belongsToInstance = (
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   facts: unknown,
   object: PlainObject,
   isCreatedByConn3x = false,
@@ -18,7 +18,7 @@ export const belongsToInstance = (
 
 /** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   facts: unknown,
   observed: PlainObject,
 ): ReadonlyMap<string, string> =>

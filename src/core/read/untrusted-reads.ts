@@ -10,7 +10,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import type { FactReader, ReadableKind } from "./fact-reader.ts";
+import type { FactReader, ReadableResourceType } from "./fact-reader.ts";
 
 /**
  * The resource types whose plan-time validation is unsafe for an untrusted configuration. `git ls-remote` would use the
@@ -59,7 +59,7 @@ export const restrictReads = (reader: FactReader): FactReader => ({
  * details could quote those files.
  */
 export function withholdContents<F, S extends Plain>(
-  { facts }: ReadableKind<F, S>,
+  { facts }: ReadableResourceType<F, S>,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
   if (!isCheckoutUntrusted() || facts.hidesResponse !== true) return diagnostics;
@@ -86,7 +86,7 @@ const forbiddenRead: ReadResult<never> = {
  * Checks whether reading a resource type runs a user-supplied script or request. Only those reads use a dedicated SSH
  * channel.
  */
-const runsScript = <F, S extends Plain>({ facts }: ReadableKind<F, S>): boolean =>
+const runsScript = <F, S extends Plain>({ facts }: ReadableResourceType<F, S>): boolean =>
   facts.ownChannel !== undefined;
 
 /**

@@ -14,7 +14,7 @@ import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../valu
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
-import type { AnyStepKind } from "../read/step-facts.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PrivateData } from "./private-data.ts";
 import type { SecretHasher } from "./secret-hash.ts";
 
@@ -133,7 +133,7 @@ export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): voi
  */
 export async function hashAppliedSecrets(
   hashes: SecretHasher,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   { desired, facts }: { readonly desired: PlainObject; readonly facts: unknown },
   { secrets }: PrivateData,
   ignored: ReadonlySet<string>,
@@ -155,7 +155,7 @@ export async function hashAppliedSecrets(
 /** Returns the hashes to store for the write-only values that an import found on the host. */
 export async function hashImportedSecrets(
   hashes: SecretHasher,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   observed: PlainObject,
   facts: unknown,
 ): Promise<SecretHashes> {
@@ -173,7 +173,7 @@ export async function hashImportedSecrets(
  */
 export async function withIntactFlags(
   hashes: SecretHasher,
-  kind: AnyStepKind,
+  kind: AnyStepImplementation,
   object: PlainObject,
   facts: unknown,
   { secrets }: PrivateData,

@@ -5,7 +5,7 @@
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, isWithinPath } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
@@ -21,7 +21,7 @@ import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
 import { encodeInstance } from "../state/stored-object.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
-import type { FinalPlan } from "./final-plan.ts";
+import type { ApplyTimePlan } from "./final-plan.ts";
 import type { ApplyOutcomeCollector } from "./outcome-counter.ts";
 
 export interface ApplyOptions {
@@ -58,7 +58,7 @@ export function storeInstance(
   { store }: ApplyContext,
   { key, type, loaded, existing, resource }: PlannedInstance,
   response: ApplyResponse,
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
   tainted: boolean,
 ): void {
   const instance = encodeInstance({
@@ -80,7 +80,7 @@ export function storeInstance(
 export function journalCreate(
   { store }: ApplyContext,
   { key, type, loaded, resource, subject }: PlannedInstance,
-  { planned, plannedPrivate, marks }: FinalPlan,
+  { planned, plannedPrivate, marks }: ApplyTimePlan,
 ): void {
   // A handler only runs an action, such as a restart, so a crash cannot leave an untracked resource behind.
   if (subject.role === "handler") return;
@@ -106,7 +106,7 @@ export function journalCreate(
 export function journalUpdate(
   { store }: ApplyContext,
   { resource, key }: PlannedInstance,
-  { planned }: FinalPlan,
+  { planned }: ApplyTimePlan,
 ): void {
   const revision = getPath(planned, at("revision"));
   if (revision !== undefined && isUnknown(revision)) store.beginUpdate(resource, key);
@@ -152,7 +152,7 @@ export function skipIfBlocked(
   return true;
 }
 
-type AppliedAction = Extract<Event, { kind: "apply_start" }>["action"];
+type ApplyEventAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 /** Details about the completion of an instance's action, for the `apply_complete` event. */
 interface ApplyCompletionDetails {
@@ -163,7 +163,7 @@ interface ApplyCompletionDetails {
   /** Whether a command step finished without running its command, because nothing needed to be done. */
   readonly idle?: boolean;
   /** The action that was actually performed, if it differs from the action that was started. */
-  readonly as?: AppliedAction;
+  readonly as?: ApplyEventAction;
   /** The attributes of the resource instance after the action. */
   readonly object?: Value;
 }
@@ -177,7 +177,7 @@ interface ApplyCompletionDetails {
 export function emitApplyStart(
   { events }: ApplyContext,
   instance: PlannedInstance,
-  action: AppliedAction,
+  action: ApplyEventAction,
   deposed?: string,
 ) {
   const { subject, type, existing, marks, decision } = instance;
@@ -218,7 +218,7 @@ export function emitApplyStart(
  */
 function getRunsField(
   { subject, decision }: PlannedInstance,
-  action: AppliedAction,
+  action: ApplyEventAction,
   object: Value | undefined,
 ) {
   if (subject.role !== "handler") return {};
@@ -286,7 +286,7 @@ const loginPath = at("ssh");
  */
 export const hasUndeclaredSecrets = (
   { sensitive }: Pick<ResourceTypeInfo, "sensitive">,
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
 ): boolean =>
   marks.some(
     ({ path }) =>

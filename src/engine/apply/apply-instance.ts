@@ -28,7 +28,7 @@ import {
   skipIfBlocked,
   storeInstance,
 } from "./apply-context.ts";
-import { computeFinalPlan, type FinalPlan } from "./final-plan.ts";
+import { type ApplyTimePlan, computeFinalPlan } from "./final-plan.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { skipUntriggeredHandler } from "./untriggered-handler.ts";
 
@@ -100,10 +100,10 @@ export async function applyInstance(
 }
 
 /** A create or update that has been sent to the provider. */
-interface StartedInstanceApply {
+interface InFlightInstanceApply {
   readonly instance: PlannedInstance;
   readonly self: InstanceBindings;
-  readonly plan: FinalPlan;
+  readonly plan: ApplyTimePlan;
   readonly emitEnd: ReturnType<typeof emitApplyStart>;
   /** The warnings from re-planning the instance at apply time. */
   readonly warnings?: readonly Diagnostic[];
@@ -117,7 +117,7 @@ interface StartedInstanceApply {
 /** Saves the provider's response to the state, checks postconditions, and reports the result. */
 export function handleApplyResponse(
   context: ApplyContext,
-  instanceApply: StartedInstanceApply,
+  instanceApply: InFlightInstanceApply,
   response: ApplyResponse,
 ): void {
   const {
@@ -170,7 +170,7 @@ export function handleApplyResponse(
  * Returns the attributes of a step that failed with `ignore_errors`. Handlers are triggered when a step's `revision`
  * attribute changes, so the previous revision is kept (null for a new step).
  */
-function withPriorRevision({ existing, decision }: PlannedInstance, { planned }: FinalPlan): Value {
+function withPriorRevision({ existing, decision }: PlannedInstance, { planned }: ApplyTimePlan): Value {
   const before = decision.action === "update" ? getPath(existing!.object, at("revision")) : undefined;
   return setPath(planned, at("revision"), (revision) => before ?? nullValue(revision.type));
 }
@@ -224,7 +224,7 @@ async function applyWithRetries(
 export function buildApplyRequest(
   context: ApplyContext,
   instance: PlannedInstance,
-  plan: FinalPlan,
+  plan: ApplyTimePlan,
 ): ApplyRequest {
   const { type, decision, existing, subject } = instance;
   const { config, planned, plannedPrivate, marks, edits } = plan;

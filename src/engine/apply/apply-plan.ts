@@ -12,7 +12,7 @@ import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -325,7 +325,7 @@ function isSameOutput(a: StateOutput, b: StateOutput): boolean {
  */
 const groupByHostBatch = (
   instances: readonly PlannedInstance[],
-  hostSchedules: ReadonlyMap<string, HostSchedule>,
+  hostSchedules: ReadonlyMap<string, HostRolloutSchedule>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> =>
   groupBy(instances, ({ subject: { circuit, host = "" } }) =>
     hostBatchKey(circuit, getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host) ?? 0),
@@ -360,7 +360,7 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
  */
 async function startHostBatch(
   { failureTracker, signal }: ApplyContext,
-  { circuit, maxFailures, pause }: HostSchedule,
+  { circuit, maxFailures, pause }: HostRolloutSchedule,
   batch: number,
 ): Promise<boolean> {
   const failed = failureTracker.countFailedHosts(circuit);

@@ -1,6 +1,6 @@
 /** @module Defines the tasks that an apply runs, and the plan data needed to schedule them. */
-import type { StepBatchCalls } from "../../core/index.ts";
-import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { StepBatchProviderMethods } from "../../core/index.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { PlannedDataSourceRead, PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./task-scheduler.ts";
@@ -16,7 +16,7 @@ export type ApplyTask =
       readonly instance: PlannedInstance;
     }
   | StepBatchTask
-  | { readonly taskType: "start_host_batch"; readonly fleet: HostSchedule; readonly batch: number };
+  | { readonly taskType: "start_host_batch"; readonly fleet: HostRolloutSchedule; readonly batch: number };
 
 /** A task that applies several adjacent steps together on one host, such as a series of package installs. */
 export interface StepBatchTask {
@@ -39,9 +39,9 @@ export interface TaskGraphInput {
   readonly others: readonly PlannedInstance[];
   readonly reads?: readonly PlannedDataSourceRead[];
   /** The rollout settings of each `circuit` block, keyed by block name. */
-  readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
+  readonly hostSchedules: ReadonlyMap<string, HostRolloutSchedule>;
   /** The provider's API for applying adjacent steps together. If it is absent, each step is applied separately. */
-  readonly stepBatches?: Pick<StepBatchCalls, "familyOf"> | undefined;
+  readonly stepBatches?: Pick<StepBatchProviderMethods, "familyOf"> | undefined;
 }
 
 /**

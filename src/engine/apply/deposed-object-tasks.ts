@@ -21,7 +21,7 @@ import {
   deposedGroupName,
   getCircuitFleet,
   getPartition,
-  type InstancePartition,
+  type InstanceSchedulingGroup,
 } from "./instance-partitions.ts";
 
 export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
@@ -50,11 +50,14 @@ function groupByPartition(
   work: TaskGraphInput,
   { address, origin }: LoadedResource["resource"],
   instances: readonly PlannedInstance[],
-): ReadonlyMap<string, { readonly partition: InstancePartition; readonly tasks: readonly ApplyTask[] }> {
+): ReadonlyMap<
+  string,
+  { readonly partition: InstanceSchedulingGroup; readonly tasks: readonly ApplyTask[] }
+> {
   const fleet = getCircuitFleet(work, origin?.circuit);
   const partitions = new Map<
     string,
-    { readonly partition: InstancePartition; readonly tasks: ApplyTask[] }
+    { readonly partition: InstanceSchedulingGroup; readonly tasks: ApplyTask[] }
   >();
   for (const instance of instances) {
     const partition = getPartition(instance, fleet);
@@ -73,7 +76,7 @@ function groupByPartition(
 function listPrerequisiteGroups(
   work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  partition: InstancePartition,
+  partition: InstanceSchedulingGroup,
   { address, origin: other }: LoadedResource["resource"],
 ): readonly string[] {
   const isSameCircuit = origin !== undefined && other?.circuit === origin.circuit;

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
+import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
 
 /** Creates a planned instance from `circuit/member@host`, or from a plain name for a resource outside circuits. */
-function instance(text: string, accesses: readonly ResourceAccess[] = []): PlannedInstance {
+function instance(text: string, accesses: readonly RecordedResourceReference[] = []): PlannedInstance {
   const [, circuit, member, host] = /^(\w+)\/(\w+)@(\w+)$/.exec(text) ?? [];
   const resource = circuit === undefined ? text : `${circuit}__${member}`;
   const subject = { address: text, circuit, member, host, role: undefined };
@@ -36,7 +36,7 @@ describe("after web/a fails on h1", () => {
   }
 
   test("skips an instance on any host that refers to the failed instance", () => {
-    const refers = (key: string): ResourceAccess => ({ resource: "web__a", of: "one", key });
+    const refers = (key: string): RecordedResourceReference => ({ resource: "web__a", of: "one", key });
     expect(failureTracker.getSkipReason(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
     expect(failureTracker.getSkipReason(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
   });

@@ -4,7 +4,7 @@
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { type InstanceFailureRecord, ResourceFailures } from "./resource-failures.ts";
+import { FailedInstanceLookup, type InstanceFailureRecord } from "./resource-failures.ts";
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class FailureTracker {
@@ -14,7 +14,7 @@ export class FailureTracker {
   readonly #failedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
   /** The failures of each resource, keyed by resource address. */
-  readonly #resources = new Map<string, ResourceFailures>();
+  readonly #resources = new Map<string, FailedInstanceLookup>();
   /** The names of the hosts that each `circuit` block targets, keyed by block name. */
   readonly #members = new Map<string, Set<string>>();
   /** The `circuit` blocks whose rollout was aborted, each with the reason to show for its skipped steps. */
@@ -53,7 +53,7 @@ export class FailureTracker {
     const failure = { instance, because };
     const host = hostKey(instance);
     if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, failure);
-    const resource = this.#resources.get(instance.resource) ?? new ResourceFailures();
+    const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
     this.#resources.set(instance.resource, resource);
     resource.add(failure);
   }

@@ -4,7 +4,7 @@ import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { unpack } from "../../values/packed-value.ts";
 import { formatPath } from "../../values/path.ts";
@@ -18,7 +18,7 @@ import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
+export interface ApplyTimePlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
   /** The configuration of the resource instance, with all values known and sensitivity marks removed. */
   readonly config: Value;
   /** The attribute changes with their final values. Changes that were unknown during planning are always included. */
@@ -27,8 +27,8 @@ export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "
   readonly isNoOp: boolean;
 }
 
-export type FinalPlanResult =
-  | { readonly kind: "plan"; readonly plan: FinalPlan; readonly diagnostics: readonly Diagnostic[] }
+export type ApplyTimePlanResult =
+  | { readonly kind: "plan"; readonly plan: ApplyTimePlan; readonly diagnostics: readonly Diagnostic[] }
   | { readonly kind: "failed"; readonly diagnostics: readonly Diagnostic[] };
 
 /**
@@ -41,7 +41,7 @@ export async function computeFinalPlan(
   self: InstanceBindings,
   scopes: ScopeFactory,
   provider: Provider,
-): Promise<FinalPlanResult> {
+): Promise<ApplyTimePlanResult> {
   const { decision } = instance;
   const plan = reuseOriginalPlan(instance);
   if (isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
@@ -78,7 +78,7 @@ export function reuseOriginalPlan({
   plannedPrivate,
   marks,
   decision,
-}: PlannedInstance): FinalPlan {
+}: PlannedInstance): ApplyTimePlan {
   return {
     config: unpack(config),
     planned,
@@ -93,11 +93,11 @@ interface ResolvedInstanceConfig {
   readonly kind: "config";
   readonly config: Value;
   /** The paths of the sensitive values in `config`. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
-type FinalPlanFailure = Extract<FinalPlanResult, { readonly kind: "failed" }>;
+type ApplyTimePlanFailure = Extract<ApplyTimePlanResult, { readonly kind: "failed" }>;
 
 /** Evaluates an instance's configuration again. Fails unless the result is fully known and valid. */
 function evaluateFinalConfig(
@@ -105,7 +105,7 @@ function evaluateFinalConfig(
   self: InstanceBindings,
   scopes: ScopeFactory,
   provider: Provider,
-): ResolvedInstanceConfig | FinalPlanFailure {
+): ResolvedInstanceConfig | ApplyTimePlanFailure {
   const reported: Diagnostic[] = [];
   const configured = evaluateInstanceConfig(
     { loaded: loaded!, self, refreshed: existing },

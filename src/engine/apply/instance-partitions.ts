@@ -3,11 +3,11 @@
  * settings, a group covers one batch of hosts, a single host, or all hosts.
  */
 
-import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** A subset of a resource's instances that start together. */
-export interface InstancePartition {
+export interface InstanceSchedulingGroup {
   readonly batch: number;
   /**
    * The host name if hosts proceed independently (`order = "host"`), and undefined otherwise. The empty string stands
@@ -16,9 +16,9 @@ export interface InstancePartition {
   readonly host: string | undefined;
 }
 
-const wholeResource: readonly InstancePartition[] = [{ batch: 0, host: undefined }];
+const wholeResource: readonly InstanceSchedulingGroup[] = [{ batch: 0, host: undefined }];
 
-export function listPartitions(fleet: HostSchedule | undefined): readonly InstancePartition[] {
+export function listPartitions(fleet: HostRolloutSchedule | undefined): readonly InstanceSchedulingGroup[] {
   if (fleet === undefined) return wholeResource;
   if (fleet.order === "step")
     return Array.from({ length: fleet.batches }, (_, batch) => ({ batch, host: undefined }));
@@ -27,15 +27,15 @@ export function listPartitions(fleet: HostSchedule | undefined): readonly Instan
 
 export function getPartition(
   { subject: { host = "" } }: PlannedInstance,
-  fleet: HostSchedule | undefined,
-): InstancePartition {
+  fleet: HostRolloutSchedule | undefined,
+): InstanceSchedulingGroup {
   const batch = fleet?.batchOf.get(host);
   if (fleet === undefined || fleet.order === "step") return { batch: batch ?? 0, host: undefined };
   return batch === undefined ? { batch: 0, host: "" } : { batch, host };
 }
 
 /** Returns the name of the task group that creates or updates a resource on one host or one batch of hosts. */
-export const applyGroupName = (resource: string, partition: InstancePartition): string =>
+export const applyGroupName = (resource: string, partition: InstanceSchedulingGroup): string =>
   `make ${resource} ${formatPartition(partition)}`;
 
 /**
@@ -45,7 +45,7 @@ export const applyGroupName = (resource: string, partition: InstancePartition): 
 export const appliedBarrierName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 
 /** Returns the name of the scheduler barrier that is reached once a resource has been applied on all hosts. */
-export const allAppliedBarrierName = (resource: string, fleet: HostSchedule | undefined): string =>
+export const allAppliedBarrierName = (resource: string, fleet: HostRolloutSchedule | undefined): string =>
   appliedBarrierName(resource, (fleet?.batches ?? 1) - 1);
 
 /**
@@ -54,13 +54,13 @@ export const allAppliedBarrierName = (resource: string, fleet: HostSchedule | un
 export const deposedBarrierName = (resource: string): string => `retired ${resource}`;
 
 /** Returns the name of the task group that deletes a resource's deposed objects on one host or one batch of hosts. */
-export const deposedGroupName = (resource: string, partition: InstancePartition): string =>
+export const deposedGroupName = (resource: string, partition: InstanceSchedulingGroup): string =>
   `retire ${resource} ${formatPartition(partition)}`;
 
-const formatPartition = ({ batch, host }: InstancePartition): string =>
+const formatPartition = ({ batch, host }: InstanceSchedulingGroup): string =>
   `${batch}${host === undefined ? "" : ` ${host}`}`;
 
 export const getCircuitFleet = (
-  { hostSchedules }: { readonly hostSchedules: ReadonlyMap<string, HostSchedule> },
+  { hostSchedules }: { readonly hostSchedules: ReadonlyMap<string, HostRolloutSchedule> },
   circuit: string | undefined,
-): HostSchedule | undefined => (circuit === undefined ? undefined : hostSchedules.get(circuit));
+): HostRolloutSchedule | undefined => (circuit === undefined ? undefined : hostSchedules.get(circuit));

@@ -11,7 +11,7 @@ export interface InstanceFailureRecord {
   readonly because: string;
 }
 
-export class ResourceFailures {
+export class FailedInstanceLookup {
   readonly #byKey = new Map<InstanceKey, InstanceFailureRecord>();
   /** The latest failure on each host. The key is undefined for instances without a host. */
   readonly #byHost = new Map<string | undefined, InstanceFailureRecord>();

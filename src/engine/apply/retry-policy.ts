@@ -18,7 +18,7 @@ export interface RetryPolicy {
   readonly ignoreErrors: boolean;
 }
 
-export type RetryPolicyResult =
+export type RetryPolicyOrErrors =
   | { readonly attempts: RetryPolicy; readonly problems?: undefined }
   | { readonly attempts?: undefined; readonly problems: readonly Diagnostic[] };
 
@@ -37,7 +37,7 @@ export function evaluateRetryPolicy(
   self: InstanceBindings,
   scopes: ScopeFactory,
   unknown: "error" | "passed" = "error",
-): RetryPolicyResult {
+): RetryPolicyOrErrors {
   const { retries, ignoreErrors } = loaded?.resource.origin ?? {};
   if (retries === undefined && ignoreErrors === undefined) return { attempts: singleAttempt };
   const problems: Diagnostic[] = [];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGraphInput } from "./apply-task.ts";
@@ -10,9 +10,9 @@ import { runGroups } from "./task-scheduler.ts";
 const fleet = (
   circuit: string,
   hosts: readonly string[],
-  order: HostSchedule["order"],
+  order: HostRolloutSchedule["order"],
   size: number,
-): HostSchedule => ({
+): HostRolloutSchedule => ({
   circuit,
   order,
   onFailure: "host",
@@ -41,7 +41,7 @@ const create = (circuit: string, member: string, host: string): PlannedInstance 
 
 function createGraphInput(
   hosts: readonly string[],
-  order: HostSchedule["order"],
+  order: HostRolloutSchedule["order"],
   size: number,
 ): TaskGraphInput {
   const resources = new Map([

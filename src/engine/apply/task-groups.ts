@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../../values/group-by.ts";
-import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
@@ -22,7 +22,7 @@ import {
   applyGroupName,
   getCircuitFleet,
   getPartition,
-  type InstancePartition,
+  type InstanceSchedulingGroup,
   listPartitions,
 } from "./instance-partitions.ts";
 
@@ -129,7 +129,7 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
  */
 function buildAppliedBarriers(
   address: string,
-  partitions: readonly InstancePartition[],
+  partitions: readonly InstanceSchedulingGroup[],
   batches: number,
 ): readonly Group[] {
   const after = Array.from({ length: batches }, (_, batch): string[] =>
@@ -146,7 +146,7 @@ function buildAppliedBarriers(
 function listPrerequisiteGroups(
   work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  partition: InstancePartition,
+  partition: InstanceSchedulingGroup,
   other: LoadedResource | undefined,
 ): readonly string[] {
   if (other === undefined) return [];
@@ -192,7 +192,7 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
  */
 function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
-  hostSchedules: ReadonlyMap<string, HostSchedule>,
+  hostSchedules: ReadonlyMap<string, HostRolloutSchedule>,
 ): string | undefined {
   const fleet = circuit === undefined ? undefined : hostSchedules.get(circuit);
   return fleet && gateName(fleet.circuit, (fleet.batchOf.get(host) ?? 0) + 1);

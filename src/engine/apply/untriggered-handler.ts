@@ -7,7 +7,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
-import type { FinalPlan } from "./final-plan.ts";
+import type { ApplyTimePlan } from "./final-plan.ts";
 
 /**
  * Re-plans a handler during the apply, and skips it if none of the steps that notify it actually changed. A handler is
@@ -18,7 +18,7 @@ import type { FinalPlan } from "./final-plan.ts";
 export async function skipUntriggeredHandler(
   { provider }: Pick<ApplyContext, "provider">,
   { decision, subject, existing, type }: PlannedInstance,
-  { config }: FinalPlan,
+  { config }: ApplyTimePlan,
 ): Promise<ApplyResponse | undefined> {
   // An empty `requiresReplace` means that the user forced the replacement or the last apply failed, so the handler must
   // run.

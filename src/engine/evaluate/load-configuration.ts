@@ -9,7 +9,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
 import type { FunctionDefinition } from "../../lang/eval/function-definition.ts";
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
 import { schemaMarks } from "../../values/schema/sensitive-paths.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -73,7 +73,7 @@ export interface ResourceTypeInfo {
    * The attribute paths that the schema marks as sensitive. Paths inside repeated blocks are omitted, because the
    * number of blocks varies between instances.
    */
-  readonly sensitive: readonly MarkedPath[];
+  readonly sensitive: readonly ValuePathWithMarks[];
 }
 
 /** A configuration that is ready to be planned or applied. */
@@ -87,16 +87,16 @@ export interface LoadedConfiguration {
   /** All module instances, starting with the root module. */
   readonly modules: readonly ModuleInstance[];
   /** The `circuit` blocks that define their own `hosts`, keyed by full name, such as `web` or `module.a["x"].web`. */
-  readonly circuits: ReadonlyMap<string, LoadedCircuit>;
+  readonly circuits: ReadonlyMap<string, LoadedCircuitBlock>;
 }
 
-export interface LoadedCircuit {
+export interface LoadedCircuitBlock {
   /** The `circuit` block. In a child module, its name is prefixed with the module path. */
   readonly circuit: Circuit;
   readonly module: ModuleInstance;
 }
 
-export interface EvaluationLoadOptions {
+export interface LoadForEvaluationOptions {
   readonly configuration: Configuration;
   readonly schema: ProviderSchema;
   readonly variables: readonly VariableInput[];
@@ -117,7 +117,7 @@ export interface EvaluationLoadOptions {
  * be used.
  */
 export function loadForEvaluation(
-  options: EvaluationLoadOptions,
+  options: LoadForEvaluationOptions,
   problems: DiagnosticCollector,
 ): LoadedConfiguration {
   const { configuration, schema, functions } = options;
@@ -187,7 +187,7 @@ export function loadForEvaluation(
   };
 }
 
-const listCircuits = (module: ModuleInstance): readonly (readonly [string, LoadedCircuit])[] =>
+const listCircuits = (module: ModuleInstance): readonly (readonly [string, LoadedCircuitBlock])[] =>
   module.configuration.circuits
     .filter(({ isCalled }) => !isCalled)
     .map((circuit) => {

@@ -8,7 +8,7 @@ import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 import { secretVariants } from "../../diagnostics/secret-variants.ts";
 import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { removeSuggestions } from "../../diagnostics/suggestions.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
 import { collectStrings, findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
@@ -23,7 +23,7 @@ import type { Value } from "../../values/value.ts";
 export function withoutSecrets(
   diagnostics: readonly Diagnostic[],
   object: Value,
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
 ): readonly Diagnostic[] {
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
   const hidden = createStringMasker("(sensitive value)");

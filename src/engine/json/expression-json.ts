@@ -62,7 +62,7 @@ function listReferencePrefixes({ root, steps }: ExpressionReference): readonly s
   return [...inside, subject, ...containers];
 }
 
-interface ReferenceParts {
+interface ParsedExpressionReference {
   /** The address that the reference points to, such as `var.a`, `a.b["c"]` or `module.m.out`. */
   readonly subject: string;
   /** The attribute and index accesses after the address, such as `.d` in `a.b["c"].d`. */
@@ -71,7 +71,7 @@ interface ReferenceParts {
   readonly containers: readonly string[];
 }
 
-function splitReference(root: string, steps: readonly PathStep[]): ReferenceParts {
+function splitReference(root: string, steps: readonly PathStep[]): ParsedExpressionReference {
   const [name, ...after] = steps;
   if (name === undefined) return { subject: root, rest: [], containers: [] };
   if (root === "data") return splitReference(appendStep(root, name), after);

@@ -70,10 +70,10 @@ function compareModules(a: readonly ModulePathSegment[], b: readonly ModulePathS
   return 0;
 }
 
-interface ModuleNode {
+interface ModuleJsonNode {
   readonly resources: string[];
   /** The child modules, keyed by address. */
-  readonly children: Map<string, ModuleNode>;
+  readonly children: Map<string, ModuleJsonNode>;
 }
 
 /** Formats instances as a `root_module` object with nested child modules. */
@@ -81,7 +81,7 @@ export function modulesJson<T extends InstanceAddressFields>(
   items: readonly T[],
   json: (item: T) => string,
 ): string {
-  const root: ModuleNode = { resources: [], children: new Map() };
+  const root: ModuleJsonNode = { resources: [], children: new Map() };
   for (const item of sortInstances(items)) {
     let node = root;
     const modules = getModulePath(item.address);
@@ -96,7 +96,7 @@ export function modulesJson<T extends InstanceAddressFields>(
   return nodeJson(root, undefined);
 }
 
-function nodeJson({ resources, children }: ModuleNode, address: string | undefined): string {
+function nodeJson({ resources, children }: ModuleJsonNode, address: string | undefined): string {
   return objectJson({
     resources: resources.length === 0 ? undefined : arrayJson(resources),
     address: address === undefined ? undefined : plainJson(address),

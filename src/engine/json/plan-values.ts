@@ -31,7 +31,7 @@ import {
   type Value,
 } from "../../values/value.ts";
 
-export interface PlanValueTrees {
+export interface PlanValueWithMasks {
   readonly known: Json | undefined;
   /** A mask that is `true` at each path whose value is known only after the apply. */
   readonly unknown?: Json | undefined;
@@ -48,12 +48,12 @@ export const unknownSchema: Type = mapOf(dynamicType);
  * Combines a JSON plan's known data, unknown mask and sensitive mask into one value of the given type. If part of the
  * data is dynamically typed or does not match, its type is inferred from the JSON.
  */
-export function decodePlanValue(from: PlanValueTrees, type: Type): Value {
+export function decodePlanValue(from: PlanValueWithMasks, type: Type): Value {
   const value = from.unknown === true ? unknownValue(type) : decodeKnownValue(from, type);
   return from.sensitive === true ? withMark(value, "sensitive") : value;
 }
 
-function decodeKnownValue(from: PlanValueTrees, type: Type): Value {
+function decodeKnownValue(from: PlanValueWithMasks, type: Type): Value {
   const { known } = from;
   if (isJsonArray(known)) return decodeElements(from, known, type);
   if (isJsonObject(known)) return decodeEntries(from, known, type);
@@ -63,7 +63,7 @@ function decodeKnownValue(from: PlanValueTrees, type: Type): Value {
   return nullValue(type);
 }
 
-function decodeElements(from: PlanValueTrees, known: readonly Json[], type: Type): Value {
+function decodeElements(from: PlanValueWithMasks, known: readonly Json[], type: Type): Value {
   const parts = known.map((element, index) =>
     decodePlanValue(
       {
@@ -78,7 +78,7 @@ function decodeElements(from: PlanValueTrees, known: readonly Json[], type: Type
   return type.kind === "set" ? setValue(type.element, parts) : tupleValue(parts);
 }
 
-function decodeEntries(from: PlanValueTrees, known: JsonObject, type: Type): Value {
+function decodeEntries(from: PlanValueWithMasks, known: JsonObject, type: Type): Value {
   const names = new Set([
     ...(type.kind === "object" ? Object.keys(type.attributes) : []),
     ...Object.keys(known),

@@ -29,14 +29,18 @@ import { createValueInterner } from "./objects/value-interner.ts";
 import { evaluateNamedValues, keepStoredIfUnknown, planOutputs } from "./outputs.ts";
 import { planResources } from "./plan-resources.ts";
 import { assemblePlan, type PlanningResult } from "./planning-result.ts";
-import type { PlanningOptions, PlanningState } from "./planning-state.ts";
+import type { PlannerWorkingState, PlanningOptions } from "./planning-state.ts";
 import { withConfiguredDrift } from "./stored/configured-drift.ts";
 import { importNotConfiguredError } from "./stored/imports.ts";
 import { checkMissingHosts, planDeletes } from "./stored/plan-deletions.ts";
 import { type RefreshedInstances, type RefreshOptions, refresh, refreshDeposed } from "./stored/refresh.ts";
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
 import { checkStillConfigured } from "./stored/validate-moved-and-removed.ts";
-import { checkMissedNotifications, type PendingRemoval, UnappliedInstances } from "./unapplied-instances.ts";
+import {
+  checkMissedNotifications,
+  type ExcludedInstanceRemoval,
+  NeverAppliedInstances,
+} from "./unapplied-instances.ts";
 
 /**
  * Refreshes the state and plans all selected instances.
@@ -83,7 +87,11 @@ export async function buildPlan(
   return { ...done, plan: withChecks(selection.narrow(done.plan), results, options) };
 }
 
-function pendingRemovals({ selection, refreshed, planned }: PlanningState): readonly PendingRemoval[] {
+function pendingRemovals({
+  selection,
+  refreshed,
+  planned,
+}: PlannerWorkingState): readonly ExcludedInstanceRemoval[] {
   if (!selection.isPartial) return [];
   return [...refreshed].flatMap(([address, instances]) => {
     const configured = new Set(planned.get(address)?.map(({ key }) => key));
@@ -122,7 +130,10 @@ const emptyPlanResult = {
  * The refreshed instances, plus the host concurrency limiter and the cache of SSH settings, which are reused for
  * planning.
  */
-type RefreshResult = Pick<PlanningState, "refreshed" | "interruptedCreates" | "deposed" | "window" | "share">;
+type RefreshResult = Pick<
+  PlannerWorkingState,
+  "refreshed" | "interruptedCreates" | "deposed" | "window" | "share"
+>;
 
 async function readHosts(options: PlanningOptions, problems: DiagnosticCollector): Promise<RefreshResult> {
   const { loaded, provider, state, imports, events, mode, selection } = options;
@@ -160,7 +171,7 @@ function createPlanningState(
   options: PlanningOptions,
   found: RefreshResult,
   problems: DiagnosticCollector,
-): PlanningState {
+): PlannerWorkingState {
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(options.loaded.evalContext, values, (problem) =>
     problems.report(problem),
@@ -170,7 +181,7 @@ function createPlanningState(
     ...found,
     values,
     scopes,
-    unapplied: new UnappliedInstances(),
+    unapplied: new NeverAppliedInstances(),
     expansions: new Map(),
     planned: new Map(),
     reads: [],
@@ -183,7 +194,7 @@ function createPlanningState(
  * @returns the results of the checks and conditions that were evaluated
  */
 async function planConfigured(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): Promise<readonly CheckResult[]> {
   const { scopes, loaded, selection } = planning;
@@ -202,7 +213,7 @@ async function planConfigured(
 }
 
 function planOutputsForMode(
-  { mode, selection, scopes, loaded, state }: PlanningState,
+  { mode, selection, scopes, loaded, state }: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): Plan["outputs"] {
   if (mode === "destroy") return selection.isPartial ? [] : planOutputs(undefined, loaded, state, problems);
@@ -211,7 +222,10 @@ function planOutputsForMode(
 }
 
 /** Reports an error for each `import` block whose instance key is not in the resource's `count` or `for_each`. */
-function reportUnplannedImports({ imports, planned }: PlanningState, problems: DiagnosticCollector): void {
+function reportUnplannedImports(
+  { imports, planned }: PlannerWorkingState,
+  problems: DiagnosticCollector,
+): void {
   for (const target of imports.values()) {
     const instances = planned.get(target.resource);
     if (instances !== undefined && !instances.some(({ key }) => key === target.key))
@@ -221,7 +235,7 @@ function reportUnplannedImports({ imports, planned }: PlanningState, problems: D
 
 /** Reports `-replace` addresses that are not in the state. */
 function reportUnknownReplacements(
-  { replace, refreshed }: PlanningState,
+  { replace, refreshed }: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): void {
   if (replace.size === 0) return;

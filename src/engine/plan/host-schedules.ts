@@ -4,7 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/host-schedule.ts";
+import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -21,8 +21,8 @@ export function buildHostSchedules(
   instances: readonly PlannedInstance[],
   scopes: ScopeFactory,
   problems: DiagnosticCollector,
-): ReadonlyMap<string, HostSchedule> {
-  const hostSchedules = new Map<string, HostSchedule>();
+): ReadonlyMap<string, HostRolloutSchedule> {
+  const hostSchedules = new Map<string, HostRolloutSchedule>();
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;

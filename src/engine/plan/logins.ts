@@ -27,7 +27,7 @@ import {
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
-export interface LoginLookup {
+export interface SshSettingsLookup {
   /** Returns an instance's configured SSH settings, or undefined if they cannot be evaluated before planning. */
   forInstance(resource: string, key: InstanceKey): Value | undefined;
   /**
@@ -51,7 +51,7 @@ interface InstanceRef {
   readonly key: InstanceKey;
 }
 
-export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
+export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLookup {
   // Evaluation errors are ignored here because they are reported when the instance is planned.
   const scopes = createScopeFactory(
     { ...loaded.evalContext, fixed: new Map() },

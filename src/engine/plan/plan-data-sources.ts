@@ -9,7 +9,7 @@ import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { createInstanceReporter } from "./instance-diagnostics.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { PlanningState } from "./planning-state.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 import { readData } from "./read-data-source.ts";
 
 /**
@@ -17,7 +17,7 @@ import { readData } from "./read-data-source.ts";
  * @returns false if errors were reported
  */
 export async function planData(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   { resource, after }: LoadedResource,
   instances: readonly InstanceToPlan[],
   problems: DiagnosticCollector,

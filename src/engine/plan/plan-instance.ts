@@ -13,7 +13,7 @@ import {
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import { containsAnyMark, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
+import { containsAnyMark, unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
 import { pack } from "../../values/packed-value.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -23,7 +23,7 @@ import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
+import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import {
   conditionErrors,
   plannedCheckResult,
@@ -44,7 +44,7 @@ export interface EvaluatedInstanceConfig {
   /** The configured values, with their sensitive and ephemeral marks removed. */
   readonly config: Value;
   /** The paths in `config` that were marked as sensitive or ephemeral. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
 }
 
 /** The inputs for planning one resource instance. */
@@ -90,7 +90,7 @@ export async function planInstance(
     reported.map((one) => ({ ...instanceLocation(subject), ...one }));
   const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
-  const accesses: ResourceAccess[] = [];
+  const accesses: RecordedResourceReference[] = [];
   const configured = instance.validated ?? evaluateInstanceConfig(instance, scopes, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
@@ -171,10 +171,10 @@ function toPlannedInstance(
  * not add any paths, a shared array is returned to save memory.
  */
 function withSchemaMarks(
-  marks: readonly MarkedPath[],
+  marks: readonly ValuePathWithMarks[],
   type: ResourceTypeInfo,
   object: Value,
-): readonly MarkedPath[] {
+): readonly ValuePathWithMarks[] {
   const reported = findSensitivePaths(type, object);
   return marks.length === 0 ? reported : [...marks, ...reported];
 }
@@ -218,7 +218,7 @@ export function planUnselectedInstance({
 export function evaluateInstanceConfig(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
   scopes: ScopeFactory,
-  accesses: ResourceAccess[],
+  accesses: RecordedResourceReference[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
 ): EvaluatedInstanceConfig | undefined {
   const reported: Diagnostic[] = [];

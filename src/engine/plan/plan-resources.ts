@@ -20,7 +20,7 @@ import { planData } from "./plan-data-sources.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { toPlanPart } from "./planning-result.ts";
-import type { PlanningState } from "./planning-state.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 import { evaluateReplaceTriggers } from "./triggered-replacement.ts";
 import { setUnappliedValue } from "./unapplied-instances.ts";
 
@@ -29,7 +29,10 @@ import { setUnappliedValue } from "./unapplied-instances.ts";
  * `depends_on` affects only the apply order and does not delay planning, which lets more queries be sent to a host
  * together.
  */
-export async function planResources(planning: PlanningState, problems: DiagnosticCollector): Promise<void> {
+export async function planResources(
+  planning: PlannerWorkingState,
+  problems: DiagnosticCollector,
+): Promise<void> {
   const started = new Map<string, Promise<void>>();
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
@@ -46,7 +49,11 @@ export async function planResources(planning: PlanningState, problems: Diagnosti
 /**
  * Checks whether an interrupted run had started to change an instance, using the old address if the instance was moved.
  */
-function isUnsettled({ moves, isUnsettled }: PlanningState, resource: string, key: InstanceKey): boolean {
+function isUnsettled(
+  { moves, isUnsettled }: PlannerWorkingState,
+  resource: string,
+  key: InstanceKey,
+): boolean {
   const from = moves.get(instanceAddress(resource, key))?.from;
   return isUnsettled(from?.resource ?? resource, from === undefined ? key : from.key);
 }
@@ -55,7 +62,7 @@ function isUnsettled({ moves, isUnsettled }: PlanningState, resource: string, ke
  * Returns the reason why `replace_triggered_by` or `-replace` forces the replacement of an instance, if either does.
  */
 function findReplaceReason(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   loaded: LoadedResource,
   key: InstanceKey,
   self: InstanceBindings,
@@ -69,7 +76,7 @@ function findReplaceReason(
 }
 
 async function planResource(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   loaded: LoadedResource,
   problems: DiagnosticCollector,
 ): Promise<void> {
@@ -110,7 +117,7 @@ async function planResource(
  * instance refers to an excluded instance that is not in the state yet.
  */
 function selectInstances(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   { resource, notifiers }: LoadedResource,
   instances: readonly InstanceToPlan[],
   problems: DiagnosticCollector,
@@ -147,7 +154,7 @@ const mayBeInEffect = ({ planned }: PlannedInstance): boolean =>
  * Expands a resource into the instances to plan. Returns undefined if its `count` or `for_each` is invalid or unknown.
  */
 function expandInstances(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   loaded: LoadedResource,
   problems: DiagnosticCollector,
 ): readonly InstanceToPlan[] | undefined {

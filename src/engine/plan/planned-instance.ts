@@ -3,7 +3,7 @@
 import type { RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
-import { type MarkedPath, markPaths, withMarks } from "../../values/marks.ts";
+import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import type { PackedValue } from "../../values/packed-value.ts";
 import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
@@ -12,7 +12,7 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
+import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moves.ts";
@@ -45,10 +45,10 @@ export interface PlannedInstance {
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;
   /** The paths in the planned object that the configuration or the schema marks as sensitive. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
   readonly decision: Decision;
   /** The resources and instances that the instance's configuration refers to. */
-  readonly accesses: readonly ResourceAccess[];
+  readonly accesses: readonly RecordedResourceReference[];
   /**
    * The object's canonical names on the host, if they differ from the configured name. For example, `/var/run/x`
    * resolves to `/run/x`.
@@ -86,7 +86,11 @@ export const objectName = ({
  * Marks the sensitive attributes of an object. Null and missing attributes stay unmarked, because they contain nothing
  * to hide.
  */
-export function markedObject(type: ResourceTypeInfo, object: Value, marks: readonly MarkedPath[]): Value {
+export function markedObject(
+  type: ResourceTypeInfo,
+  object: Value,
+  marks: readonly ValuePathWithMarks[],
+): Value {
   const set = withDerivedMarks(type.schema, marks).filter(({ path }) => {
     const value = getPath(object, path);
     return value !== undefined && !isNull(value);
@@ -149,17 +153,17 @@ const storedFields = ({ type, stored, before, object, marks }: RefreshedInstance
 });
 
 /** Checks whether two lists of marks cover the same paths. */
-const hasSameMarkedPaths = (a: readonly MarkedPath[], b: readonly MarkedPath[]): boolean =>
+const hasSameMarkedPaths = (a: readonly ValuePathWithMarks[], b: readonly ValuePathWithMarks[]): boolean =>
   a === b || (a.length === b.length && pathList(a) === pathList(b));
 
-const pathList = (marks: readonly MarkedPath[]): string =>
+const pathList = (marks: readonly ValuePathWithMarks[]): string =>
   marks
     .map(({ path }) => formatPath(path))
     .sort()
     .join("\n");
 
 /** Marks the sensitive values in the provider's diff (edits and drift), because the provider returns them unmarked. */
-function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decision {
+function markDecision(decision: Decision, marks: readonly ValuePathWithMarks[]): Decision {
   if (marks.length === 0 || decision.edits.length + decision.drift.length === 0) return decision;
   const mask = (change: Decision["edits"][number]) => ({
     ...change,
@@ -173,7 +177,7 @@ function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decisio
  * Copies the sensitivity marks of an object to one of its nested values. `path` is the location of `value` in the
  * object.
  */
-function applyMarksAtPath(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
+function applyMarksAtPath(value: Value, path: Path, marks: readonly ValuePathWithMarks[]): Value {
   const inside = marks
     .filter((mark) => mark.path.length > path.length && isWithinPath(mark.path, path))
     .map((mark) => ({ path: mark.path.slice(path.length), marks: mark.marks }));

@@ -2,14 +2,14 @@
 
 import {
   keepObject,
-  type ObjectChange,
   type ObjectRetentionReason,
+  type PlannedObjectChange,
   removesObject,
 } from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import { nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import { type HostSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
+import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
@@ -24,7 +24,7 @@ import {
   type PlannedInstance,
   toPlannedChange,
 } from "./planned-instance.ts";
-import type { PlanningState } from "./planning-state.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 import type { MovedInstancesByAddress } from "./stored/moves.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
@@ -49,7 +49,7 @@ export interface PlanningResult {
    * The order and batches in which hosts are applied, keyed by the name of the `circuit` block. A block has no entry if
    * it uses the default order and failure policy and does not configure a rollout.
    */
-  readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
+  readonly hostSchedules: ReadonlyMap<string, HostRolloutSchedule>;
   /**
    * The names (see {@link objectName}) of the objects that are removed from the state but stay on the host, for example
    * because another instance also manages them.
@@ -59,7 +59,7 @@ export interface PlanningResult {
 
 /** Builds the complete plan from the planned actions of the individual instances. */
 export function assemblePlan(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   deletes: readonly PlannedInstance[],
   outputs: Plan["outputs"],
   hostSchedules: PlanningResult["hostSchedules"],
@@ -134,7 +134,7 @@ export function assemblePlan(
  * are omitted.
  */
 export function toPlanPart(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   instances: readonly PlannedInstance[],
 ): StreamedResourceChanges {
   const settled = instances.filter(({ decision }) => decision.action !== "replace");
@@ -149,7 +149,7 @@ export function toPlanPart(
 
 const toChange = (
   instance: PlannedInstance,
-  { moves, refreshed }: Pick<PlanningState, "moves" | "refreshed">,
+  { moves, refreshed }: Pick<PlannerWorkingState, "moves" | "refreshed">,
 ): PlannedChange =>
   toPlannedChange(
     instance,
@@ -176,7 +176,7 @@ function keepIfShared(
     : { ...instance, decision: keepObject(toObjectChange(instance), retention.keeps) };
 }
 
-const toObjectChange = ({ type, decision, existing, planned }: PlannedInstance): ObjectChange => ({
+const toObjectChange = ({ type, decision, existing, planned }: PlannedInstance): PlannedObjectChange => ({
   type: type.name,
   decision,
   before: existing?.object ?? nullValue(planned.type),

@@ -17,7 +17,7 @@ import type { PlannedDataSourceRead, PlannedInstance } from "./planned-instance.
 import type { ImportTargetsByAddress } from "./stored/imports.ts";
 import type { MovedInstancesByAddress } from "./stored/moves.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
-import type { UnappliedInstances } from "./unapplied-instances.ts";
+import type { NeverAppliedInstances } from "./unapplied-instances.ts";
 
 /** The inputs for creating a plan. */
 export interface PlanningOptions {
@@ -48,7 +48,7 @@ export interface PlanningOptions {
 }
 
 /** The planner's inputs together with the results that have been collected so far. */
-export interface PlanningState extends Omit<PlanningOptions, "interruptedCreates"> {
+export interface PlannerWorkingState extends Omit<PlanningOptions, "interruptedCreates"> {
   readonly refreshed: RefreshedInstances;
   /** The objects that an interrupted apply had started to create, as they were found on the hosts. */
   readonly interruptedCreates: RefreshedInstances;
@@ -60,7 +60,7 @@ export interface PlanningState extends Omit<PlanningOptions, "interruptedCreates
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly reads: PlannedDataSourceRead[];
-  readonly unapplied: UnappliedInstances;
+  readonly unapplied: NeverAppliedInstances;
   readonly expansions: Map<string, InstanceExpansion>;
   /**
    * The planned instances by resource address. A resource is added only if all of its instances were planned

@@ -18,7 +18,7 @@ import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ReplaceTrigger } from "../evaluate/resources/replace-triggers.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { PlanningState } from "./planning-state.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
 
 /**
  * Returns the reason for replacing an instance if a resource in its `replace_triggered_by` list changes, and undefined
@@ -28,7 +28,7 @@ import type { PlanningState } from "./planning-state.ts";
 export function evaluateReplaceTriggers(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
   self: InstanceBindings,
-  { planned, scopes }: Pick<PlanningState, "planned" | "scopes">,
+  { planned, scopes }: Pick<PlannerWorkingState, "planned" | "scopes">,
   report: DiagnosticCallback,
 ): Reason | undefined {
   const found = lifecycle.replaceTriggeredBy.flatMap((trigger) => {

@@ -16,7 +16,7 @@ import type { PlannedInstance } from "./planned-instance.ts";
  * Tracks the instances that are excluded from this run and have never been applied, so their attributes cannot be
  * referenced.
  */
-export class UnappliedInstances {
+export class NeverAppliedInstances {
   /** The instances, indexed by resource address and then by host. */
   readonly #instances = new Map<string, Map<string | undefined, InstanceToPlan[]>>();
 
@@ -84,7 +84,7 @@ function unappliedValue({ objectType }: ResourceTypeInfo): Value {
  * An instance that was removed from the configuration but stays in the state, because options such as `-target` exclude
  * it from this run.
  */
-export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before">;
+export type ExcludedInstanceRemoval = Pick<PlannedChange, "address" | "member" | "before">;
 
 /**
  * Returns an error if the run includes a handler but excludes the deletion of a step that notifies it. The handler
@@ -92,7 +92,7 @@ export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before"
  */
 export function checkMissedNotifications(
   changes: readonly PlannedChange[],
-  removals: readonly PendingRemoval[],
+  removals: readonly ExcludedInstanceRemoval[],
 ): readonly Diagnostic[] {
   if (removals.length === 0) return [];
   const byRevision = new Map(removals.map((one) => [getPath(one.before, at("revision"))?.data, one]));

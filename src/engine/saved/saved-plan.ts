@@ -16,7 +16,7 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { Plan } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
-import type { StateIdentity } from "../state/store.ts";
+import type { StateVersionIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
 
@@ -31,7 +31,7 @@ export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
 
 export interface SavedPlan {
   /** Identifies the state that the plan was created from, so that a stale plan can be detected. */
-  readonly state: StateIdentity;
+  readonly state: StateVersionIdentity;
   readonly configuration: string;
   readonly options: SavedPlanOptions;
   /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
@@ -157,7 +157,7 @@ const invalidPlanError = (path: string, detail: string): Diagnostic =>
 /** Returns an error if the configuration or the state has changed since a saved plan was created. */
 export function checkStaleness(
   plan: SavedPlan,
-  state: StateIdentity,
+  state: StateVersionIdentity,
   configuration: Configuration,
 ): readonly Diagnostic[] {
   if (configurationDigest(configuration) !== plan.configuration)

@@ -56,9 +56,9 @@ export const serializeDecision = ({ existing, ...decision }: Decision) => ({
   edits: decision.edits.map(serializeChange),
   drift: decision.drift.map(serializeChange),
 });
-export type SerializedDecision = ReturnType<typeof serializeDecision>;
+export type SerializedPlannedAction = ReturnType<typeof serializeDecision>;
 
-export const deserializeDecision = ({ existing, ...text }: SerializedDecision): Decision => ({
+export const deserializeDecision = ({ existing, ...text }: SerializedPlannedAction): Decision => ({
   ...text,
   ...(existing === undefined ? {} : { existing: deserializeExisting(existing) }),
   edits: text.edits.map(deserializeChange),

@@ -10,7 +10,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { type PlanApplyRun, startRun } from "../run.ts";
+import { type RunAwaitingApply, startRun } from "../run.ts";
 import { type StoredState, summarizeActions } from "../testing/engine.ts";
 import { type MemoryHost, type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 
@@ -184,7 +184,7 @@ function applyEdit(fleet: Fleet, one: Edit): void {
   }
 }
 
-function start(fleet: Fleet, refresh = true): Promise<PlanApplyRun> {
+function start(fleet: Fleet, refresh = true): Promise<RunAwaitingApply> {
   fleet.done.length = 0;
   fleet.reads.length = 0;
   const file = new SourceFile("main.circuit.hcl", renderCircuit(fleet.circuit, fleet.settings));

@@ -13,7 +13,7 @@ import type { RunFilterOptions } from "./selection-options.ts";
  * The data needed to decide which instances a run includes: options such as `-target`, and the resources and hosts that
  * they can match.
  */
-export interface SelectionContext {
+export interface InstanceSelectionContext {
   readonly names: Required<RunFilterOptions>;
   readonly candidates: readonly SelectableResource[];
   readonly relations: ResourceRelations;
@@ -28,7 +28,7 @@ interface ExcludedInstances {
   readonly matches: SelectionFilter["matches"];
 }
 
-export function computeExclusions(context: SelectionContext): ExcludedInstances {
+export function computeExclusions(context: InstanceSelectionContext): ExcludedInstances {
   const [steps, hosts] = [computeStepExclusions(context), computeHostExclusions(context)];
   const skipped = byTag(context.names.skipTags);
   const tagged = context.candidates.filter((candidate) => matchesAllInstances(skipped, candidate));
@@ -42,14 +42,14 @@ export function computeExclusions(context: SelectionContext): ExcludedInstances 
  * Returns the direction in which `-exclude` propagates. It normally also excludes a resource's dependents. In a destroy
  * run it excludes the dependencies instead, because the remaining resource still needs them.
  */
-const getExclusionRelation = ({ destroys, relations }: SelectionContext): RelatedResourcesLookup =>
+const getExclusionRelation = ({ destroys, relations }: InstanceSelectionContext): RelatedResourcesLookup =>
   destroys ? relations.used : relations.users;
 
 /**
  * Returns the resources that `-exclude` matches by step name or address, plus their dependents (or their dependencies
  * in a destroy run).
  */
-function computeStepExclusions(context: SelectionContext): ExcludedInstances {
+function computeStepExclusions(context: InstanceSelectionContext): ExcludedInstances {
   const { names, candidates } = context;
   const criteria = [byAddress(names.exclude), byStep(names.exclude)];
   const spread = new ReachableResources(
@@ -69,7 +69,7 @@ function computeStepExclusions(context: SelectionContext): ExcludedInstances {
  * Determines which instances to exclude when a host is excluded or skipped. Steps that target the host still run on
  * their other hosts. A resource that does not target the host, but refers to such a step, is excluded entirely.
  */
-function computeHostExclusions(context: SelectionContext): ExcludedInstances {
+function computeHostExclusions(context: InstanceSelectionContext): ExcludedInstances {
   const { names, candidates, inventory } = context;
   const skipped = new Set(names.skipped);
   const isExcluded = (host: string): boolean =>
@@ -98,7 +98,7 @@ function computeHostExclusions(context: SelectionContext): ExcludedInstances {
  */
 function addUnusedResources(
   omitted: readonly SelectableResource[],
-  { names, candidates, relations }: SelectionContext,
+  { names, candidates, relations }: InstanceSelectionContext,
 ): ReadonlySet<SelectableResource> {
   const all = new Set(omitted);
   const areExcluded = (some: readonly SelectableResource[]): boolean =>

@@ -3,7 +3,7 @@
  * that options such as `-target` and `-exclude` affect.
  */
 import { createDependencyResolver } from "../state/stored-dependencies.ts";
-import type { SelectableResource, StoredResources } from "./selectable-resources.ts";
+import type { SelectableResource, StateResourcesByAddress } from "./selectable-resources.ts";
 
 export type AllOrNamedHosts = "all" | readonly string[];
 
@@ -32,7 +32,7 @@ export interface ResourceRelations {
  */
 export function buildRelations(
   candidates: ReadonlyMap<string, SelectableResource>,
-  state: StoredResources,
+  state: StateResourcesByAddress,
 ): ResourceRelations {
   const resolveDependency = createDependencyResolver(new Set(candidates.keys()));
   const all = (addresses: Iterable<string> = []) =>

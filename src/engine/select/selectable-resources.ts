@@ -21,7 +21,7 @@ import { parseStepPath, type StepPath } from "./step-pattern.ts";
  * The part of the state that options such as `-target` need: instances and their dependencies, keyed by resource
  * address.
  */
-export interface StoredResources {
+export interface StateResourcesByAddress {
   readonly resources: ReadonlyMap<
     string,
     { readonly instances: ReadonlyMap<InstanceKey, { readonly dependencies: readonly string[] }> }

@@ -10,14 +10,14 @@ import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
-import { narrowPlan, type Plan, type SelectionCoverage } from "../plan.ts";
-import { computeExclusions, type SelectionContext } from "./exclusions.ts";
+import { narrowPlan, type Plan, type SelectedStepAndHostCounts } from "../plan.ts";
+import { computeExclusions, type InstanceSelectionContext } from "./exclusions.ts";
 import { buildRelations, ReachableResources, type RelatedResourcesLookup } from "./reachability.ts";
 import {
   createCandidate,
   isFacts,
   type SelectableResource,
-  type StoredResources,
+  type StateResourcesByAddress,
 } from "./selectable-resources.ts";
 import { allOf, byAddress, byCircuit, byStep, byTag, type SelectionFilter } from "./selection-filters.ts";
 import {
@@ -41,7 +41,7 @@ export interface InstanceSelection {
    * Counts how many steps and hosts the run includes, based on the instances passed to {@link includes} so far. Returns
    * undefined if the run is not filtered by an option such as `-target`.
    */
-  coverage(): SelectionCoverage | undefined;
+  coverage(): SelectedStepAndHostCounts | undefined;
   /** Marks a plan as partial: records how many steps and hosts it covers, and moves excluded instances to `leftOut`. */
   narrow(plan: Plan): Plan;
 }
@@ -61,7 +61,7 @@ const fullSelection: InstanceSelection = {
 export function createSelection(
   options: RunFilterOptions,
   loaded: LoadedConfiguration,
-  state: StoredResources,
+  state: StateResourcesByAddress,
   mode: Plan["mode"],
   known?: Inventory,
 ): InstanceSelection {
@@ -124,7 +124,7 @@ export function registerConfiguredInstances(selection: InstanceSelection, loaded
  * Returns a predicate that checks whether the run includes an instance. An explicitly excluded instance stays excluded
  * even if a targeted resource depends on it.
  */
-function createSelectionPredicate(context: SelectionContext): SelectionFilter["matches"] {
+function createSelectionPredicate(context: InstanceSelectionContext): SelectionFilter["matches"] {
   const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
   const criteria = [
@@ -164,14 +164,14 @@ function getInclusionRelations({
   names,
   relations,
   destroys,
-}: SelectionContext): readonly RelatedResourcesLookup[] {
+}: InstanceSelectionContext): readonly RelatedResourcesLookup[] {
   const order = destroys ? relations.later : relations.earlier;
   if (!selectsIndividualSteps(names)) return [order];
   const needed = destroys ? [relations.users] : [relations.used, relations.notified];
   return names.withEarlier ? [...needed, order] : needed;
 }
 
-function computeCoverage(seen: readonly SelectableInstance[]): SelectionCoverage {
+function computeCoverage(seen: readonly SelectableInstance[]): SelectedStepAndHostCounts {
   const share = (nameOf: (instance: SelectableInstance) => string | undefined) => {
     const count = (some: readonly SelectableInstance[]) =>
       new Set(some.flatMap((one) => nameOf(one) ?? [])).size;

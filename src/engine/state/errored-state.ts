@@ -7,7 +7,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { readState } from "./read-state.ts";
-import type { StateIdentity } from "./store.ts";
+import type { StateVersionIdentity } from "./store.ts";
 
 const path = "errored.tfstate";
 
@@ -28,7 +28,7 @@ export async function writeErroredState(bytes: Parameters<typeof replaceFile>[1]
 export async function checkObsoleteErroredState({
   lineage,
   serial,
-}: StateIdentity): Promise<readonly Diagnostic[]> {
+}: StateVersionIdentity): Promise<readonly Diagnostic[]> {
   const text = await readRegular(path).then(String, () => undefined);
   const { state } = text === undefined ? { state: undefined } : readState(text, path);
   if (state === undefined || state.lineage !== lineage || state.serial !== serial) return [];

@@ -8,9 +8,9 @@ import {
   type InstanceAddress,
   type InstanceKey,
   type ModulePathSegment,
+  type ParsedResourceAddress,
   parseAddress,
   parseModule,
-  type ResourceName,
 } from "../../values/address.ts";
 import { stepAddressExample } from "../step-address.ts";
 import { selectInstances } from "./select-instances.ts";
@@ -68,7 +68,7 @@ const uniqueAddresses = (instances: readonly StoredInstance[]): readonly string[
 /** A stored instance and its destination address. */
 interface StateInstanceMove {
   readonly from: StoredInstance;
-  readonly resource: ResourceName;
+  readonly resource: ParsedResourceAddress;
   readonly key: InstanceKey;
   readonly to: string;
 }

@@ -1,6 +1,6 @@
 /** @module Helpers that read JSON values from a state file and throw a `StateError` if a value has the wrong type. */
 import type { InstanceKey } from "../../values/address.ts";
-import { type JsonKind, JsonScanner } from "../../values/json/json-scanner.ts";
+import { JsonScanner, type JsonValueType } from "../../values/json/json-scanner.ts";
 import { toSingleLine } from "./write-state.ts";
 
 /** Thrown if a state file cannot be used, for example because it is corrupt or encrypted. */
@@ -22,7 +22,7 @@ export const corruptStateError = (reason: string): StateError =>
     `${reason} Restore the state file from the .backup file in the same directory or from your own backup.`,
   );
 
-export function expect(scanner: JsonScanner, kind: JsonKind, description: string): void {
+export function expect(scanner: JsonScanner, kind: JsonValueType, description: string): void {
   if (scanner.kind() !== kind) throw corruptStateError(`Expected a JSON ${kind} for ${description}.`);
 }
 

@@ -49,11 +49,11 @@ export interface StateLockParameters {
   readonly timeout: number;
 }
 
-export interface LockRequest extends StateLockParameters {
+export interface StateFileLockRequest extends StateLockParameters {
   readonly statePath: string;
 }
 
-export type LockResult =
+export type StateFileLockResult =
   | { readonly lock: StateFileLock; readonly problem?: undefined }
   | { readonly lock?: undefined; readonly problem: Diagnostic };
 
@@ -61,7 +61,7 @@ export const lockPath = (statePath: string): string =>
   join(dirname(statePath), `.${basename(statePath)}.lock.info`);
 
 /** Acquires the lock on a state file, retrying until the timeout expires. */
-export async function lockState(request: LockRequest): Promise<LockResult> {
+export async function lockState(request: StateFileLockRequest): Promise<StateFileLockResult> {
   const path = lockPath(request.statePath);
   const info = await createProcessLockInfo(request);
   const text = JSON.stringify(info);
@@ -123,7 +123,7 @@ async function takeOver(
   }
 }
 
-async function createProcessLockInfo({ statePath, operation }: LockRequest): Promise<LockInfo> {
+async function createProcessLockInfo({ statePath, operation }: StateFileLockRequest): Promise<LockInfo> {
   return { ...createLockInfo(operation, statePath), Process: await readProcessIdentity(process.pid) };
 }
 

@@ -7,7 +7,7 @@ import { MutableState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import { readTextIfExists } from "./state-file-text.ts";
 
-export type UnlockedStateReadResult =
+export type ReadStateWithoutLockResult =
   | { readonly file: StateFile; readonly problem?: undefined }
   | { readonly file?: undefined; readonly problem: Diagnostic };
 
@@ -15,7 +15,7 @@ export type UnlockedStateReadResult =
  * Returns the state, including the changes in the journal of an interrupted run. A missing file is treated as an empty
  * state.
  */
-export async function peekState(location: StateLocation): Promise<UnlockedStateReadResult> {
+export async function peekState(location: StateLocation): Promise<ReadStateWithoutLockResult> {
   const backend = toBackend(location);
   try {
     const { text, problem: emptied } = await backend.read();

@@ -10,13 +10,13 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonArray, isJsonObject } from "../../values/json/json-tree.ts";
-import type { MarkedPath } from "../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoizeByString } from "../../values/memoize.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { jsonString } from "./json-layout.ts";
 
-const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
+const sensitive: ValuePathWithMarks["marks"] = new Set(["sensitive"]);
 
 /**
  * Parses the `sensitive_attributes` field of a state. Paths in an unrecognised format are skipped, because a newer
@@ -24,7 +24,7 @@ const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
  */
 export const readSensitivePaths = memoizeByString(100, readPaths);
 
-function readPaths(text: string): readonly MarkedPath[] {
+function readPaths(text: string): readonly ValuePathWithMarks[] {
   const json = parseJson(text);
   if (!isJsonArray(json)) return [];
   return json.flatMap((item) => {
@@ -46,7 +46,7 @@ function readStep(json: Json): PathStep | undefined {
 }
 
 /** Serialises the paths that are marked as sensitive, sorted and without duplicates. */
-export function serializeSensitivePaths(paths: readonly MarkedPath[]): string {
+export function serializeSensitivePaths(paths: readonly ValuePathWithMarks[]): string {
   const texts = paths.filter(({ marks }) => marks.has("sensitive")).map(({ path }) => serializePath(path));
   return `[${[...new Set(texts)].sort(compareText).join(",")}]`;
 }

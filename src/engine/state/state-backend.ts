@@ -2,11 +2,15 @@
  * @module Defines the interface of state backends, which store the state in a file, on an HTTP server or in a database.
  * With every backend, each change is first saved to a local journal file.
  */
-import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCodeAndSummary,
+  errorDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
-import type { LockResult, StateLockParameters } from "./lock.ts";
-import type { StateFileText } from "./state-file-text.ts";
+import type { StateFileLockResult, StateLockParameters } from "./lock.ts";
+import type { ReadStateTextResult } from "./state-file-text.ts";
 
 /** A backend that stores one state, such as a local file or an HTTP server. */
 export interface StateBackend {
@@ -21,7 +25,7 @@ export interface StateBackend {
   /** A warning that `init` shows if the connection to the backend is insecure. */
   readonly caution?: Diagnostic | undefined;
   /** Acquires the state lock and prepares the backend for writing. */
-  lock(terms: StateLockParameters): Promise<LockResult>;
+  lock(terms: StateLockParameters): Promise<StateFileLockResult>;
   /**
    * Releases a lock that another process left behind.
    *
@@ -29,7 +33,7 @@ export interface StateBackend {
    */
   forceUnlock(id: string): Promise<Diagnostic | undefined>;
   /** Reads the stored state. Throws a `BackendError` or a file system error on failure. */
-  read(): Promise<StateFileText>;
+  read(): Promise<ReadStateTextResult>;
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
   computeHash(text: string | undefined): string;
   /** Encodes a serialised state for writing, and computes its size and hash. */
@@ -77,4 +81,4 @@ export const requestFailures = {
   lock: { code: "state-lock-failed", summary: "Failed to lock state" },
   release: { code: "state-unlock-failed", summary: "Error releasing the state lock" },
   forceUnlock: { code: "state-unlock-failed", summary: "Failed to unlock state" },
-} as const satisfies Record<string, DiagnosticTitle>;
+} as const satisfies Record<string, DiagnosticCodeAndSummary>;

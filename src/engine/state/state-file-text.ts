@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegular, streamFile } from "../../platform/files/read-regular.ts";
 
-export type StateFileText =
+export type ReadStateTextResult =
   | { readonly text: string | undefined; readonly problem?: undefined }
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
@@ -16,7 +16,7 @@ export type StateFileText =
  *
  * @throws the file system error if the file cannot be read
  */
-export async function readStateFileText(path: string): Promise<StateFileText> {
+export async function readStateFileText(path: string): Promise<ReadStateTextResult> {
   const text = await readTextIfExists(path);
   if (text === undefined || text.trim() !== "") return { text };
   const backup = await readTextIfExists(`${path}.backup`);

@@ -4,7 +4,7 @@
  * Objects are kept as JSON text, because only the provider has their schemas and their numbers may exceed JavaScript's
  * precision. Instances are immutable, and {@link MutableState} adds or removes one in constant time.
  */
-import { type InstanceKey, type ResourceName, resourceAddress } from "../../values/address.ts";
+import { type InstanceKey, type ParsedResourceAddress, resourceAddress } from "../../values/address.ts";
 
 /** The OpenTofu version that is written to the `terraform_version` field of a new state. */
 export const stateToolVersion = "1.12.0";
@@ -36,7 +36,7 @@ export interface StateInstance {
 }
 
 /** A resource in the state, with its instances. */
-export interface StateResource extends ResourceName {
+export interface StateResource extends ParsedResourceAddress {
   readonly instances: ReadonlyMap<InstanceKey, StateInstance>;
   /** The deposed objects that are awaiting deletion, indexed by deposed key. May be omitted if there are none. */
   readonly deposed?: ReadonlyMap<string, StateInstance>;

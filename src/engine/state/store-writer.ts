@@ -27,7 +27,7 @@ import { JournalFile } from "./journal/journal-file.ts";
 import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
 import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
-import type { StateIdentity, StateStore } from "./store.ts";
+import type { StateStore, StateVersionIdentity } from "./store.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
 import { serializeState } from "./write-state.ts";
 
@@ -74,7 +74,7 @@ export class StateStoreWriter implements StateStore {
     this.#hash = hash;
   }
 
-  get identity(): StateIdentity {
+  get identity(): StateVersionIdentity {
     return {
       lineage: this.#hash === "none" ? "" : this.#lineage,
       serial: this.#serial,

@@ -13,7 +13,7 @@ export interface StateStore {
   /** The state file as it was when the store was opened. */
   readonly file: StateFile;
   /** The lineage, serial and hash of the currently stored state. */
-  readonly identity: StateIdentity;
+  readonly identity: StateVersionIdentity;
   /** The first error that occurred while saving. Once it is set, the run must not start any further changes. */
   readonly problem: Diagnostic | undefined;
   /**
@@ -50,7 +50,7 @@ export interface StateStore {
 }
 
 /** Identifies one version of a stored state. */
-export interface StateIdentity {
+export interface StateVersionIdentity {
   /** The lineage, or an empty string if no state is stored. */
   readonly lineage: string;
   readonly serial: number;

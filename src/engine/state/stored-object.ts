@@ -3,7 +3,7 @@
 import type { InstanceKey } from "../../values/address.ts";
 import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
-import { type MarkedPath, withMark } from "../../values/marks.ts";
+import { type ValuePathWithMarks, withMark } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import type { Type } from "../../values/type.ts";
@@ -12,14 +12,14 @@ import { serializeSensitivePaths } from "./sensitive-paths.ts";
 import { serializeType, serializeValue } from "./serialize-value.ts";
 import type { StateInstance, StateOutput } from "./state.ts";
 
-export interface ObjectToStore {
+export interface InstanceToStore {
   readonly key: InstanceKey;
   readonly tainted: boolean;
   readonly schemaVersion: number;
   /** The attribute values to store. They must all be known, and marks such as `sensitive` must already be removed. */
   readonly object: Value;
   /** The paths of sensitive values. Paths that do not exist in the object are skipped. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
   /**
    * The object type from the resource's schema. Unlike the value's own type, it shows which attributes are dynamically
    * typed.
@@ -41,7 +41,7 @@ const pathsText = memoize(serializeSensitivePaths);
  *
  * @throws RangeError if the object contains an unknown value or an infinite number
  */
-export function encodeInstance(from: ObjectToStore): StateInstance {
+export function encodeInstance(from: InstanceToStore): StateInstance {
   const { object, marks } = from;
   const present = marks.filter(({ path }) => getPath(object, path) !== undefined);
   return {

@@ -4,7 +4,7 @@
  * still has the prior object. An update that changes the object's ID is recorded as both.
  */
 
-import { type InstanceKey, type ResourceName, resourceAddress } from "../../values/address.ts";
+import { type InstanceKey, type ParsedResourceAddress, resourceAddress } from "../../values/address.ts";
 import type { JournalEntry } from "./journal/journal-entry.ts";
 import type { StateInstance, StateResource } from "./state.ts";
 
@@ -12,7 +12,7 @@ import type { StateInstance, StateResource } from "./state.ts";
 export class UnfinishedChanges {
   readonly #resources = new Map<
     string,
-    ResourceName & { readonly instances: Map<InstanceKey, StateInstance> }
+    ParsedResourceAddress & { readonly instances: Map<InstanceKey, StateInstance> }
   >();
 
   /** The instance keys with an unfinished update, by resource address. */

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";
 import type { Plan } from "../plan.ts";
-import { type PlanApplyRun, startRun } from "../run.ts";
+import { type RunAwaitingApply, startRun } from "../run.ts";
 import type { RunOptions } from "../run-options.ts";
 import { parseTestConfiguration } from "./configuration.ts";
 import { type FakeHosts, fakeHosts, fakeProvider } from "./fake-provider.ts";
@@ -18,7 +18,7 @@ export interface TestEngine {
   readonly hosts: FakeHosts;
   /** The events of the last plan or apply. */
   readonly events: Event[];
-  start(text: string, more?: Partial<RunOptions>): Promise<PlanApplyRun>;
+  start(text: string, more?: Partial<RunOptions>): Promise<RunAwaitingApply>;
   /** Creates a plan. Throws an error with all diagnostics if planning fails. */
   plan(text: string, more?: Partial<RunOptions>): Promise<Plan>;
   /** Runs a plan that is expected to fail, and returns its diagnostics as `summary: detail` strings. */
@@ -55,7 +55,7 @@ export function testEngine(): TestEngine {
   const statePath = join(folder, "terraform.tfstate");
   const hosts = fakeHosts();
   const events: Event[] = [];
-  const start = (text: string, more: Partial<RunOptions> = {}): Promise<PlanApplyRun> => {
+  const start = (text: string, more: Partial<RunOptions> = {}): Promise<RunAwaitingApply> => {
     events.length = 0;
     return startRun({
       configuration: parseTestConfiguration(text),
@@ -70,7 +70,7 @@ export function testEngine(): TestEngine {
       ...more,
     });
   };
-  const requirePlan = (run: PlanApplyRun): Plan => {
+  const requirePlan = (run: RunAwaitingApply): Plan => {
     if (run.plan === undefined) throw new Error(formatDiagnostics(run).join("\n"));
     return run.plan;
   };
@@ -104,7 +104,7 @@ export function testEngine(): TestEngine {
   };
 }
 
-const formatDiagnostics = ({ diagnostics }: PlanApplyRun): readonly string[] =>
+const formatDiagnostics = ({ diagnostics }: RunAwaitingApply): readonly string[] =>
   diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`);
 
 /** Returns the action and reasons of each planned instance as a string, keyed by address. */

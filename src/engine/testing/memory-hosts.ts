@@ -7,7 +7,7 @@ import { createProvider } from "../../core/create-provider.ts";
 import type { Provider } from "../../core/provider.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
-import type { Login } from "../../host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../host/ssh/login/login.ts";
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
@@ -152,7 +152,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         return "";
     }
   };
-  const session = (login: Login): Session => {
+  const session = (login: SshLoginSettings): Session => {
     const { address } = login;
     const respond = async (reported: () => string, doing = ""): Promise<CommandResult> => {
       const { isDown, fails, password = login.password } = hosts.get(address)!;
@@ -191,7 +191,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
     reads,
     provider: () => {
       const sessions = new Map<string, Session>();
-      const pool = (login: Login): Session => {
+      const pool = (login: SshLoginSettings): Session => {
         const key = JSON.stringify(login);
         const known = sessions.get(key) ?? session(login);
         sessions.set(key, known);

@@ -7,11 +7,11 @@ import { withMark } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkHost } from "./check-host.ts";
-import { loginInputFromValue, type UnvalidatedLoginValue } from "./login-input.ts";
+import { loginInputFromValue, type UnvalidatedSshSettingValue } from "./login-input.ts";
 
 const scope = createScope({ unknown: unknownValue(dynamicType) });
 
-function collectProblems(input: UnvalidatedLoginValue) {
+function collectProblems(input: UnvalidatedSshSettingValue) {
   const problems: (readonly [string, string | undefined])[] = [];
   const unusable = checkHost(input, ({ summary }, setting) => problems.push([summary, setting]));
   return { problems, unusable: [...unusable] };

@@ -13,7 +13,7 @@ import {
   nameSettingError,
 } from "./host-problems.ts";
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
-import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
+import type { UnvalidatedSshAttribute, UnvalidatedSshSettingValue } from "./login-input.ts";
 import { checkSshSetting, hostSettings } from "./setting-names.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
@@ -26,7 +26,7 @@ export type HostProblemReporter = (problem: Diagnostic, setting?: string) => voi
  * @returns the names of the settings that have invalid values. Unrecognised settings are reported but not returned.
  */
 export function checkHost(
-  host: UnvalidatedLoginValue,
+  host: UnvalidatedSshSettingValue,
   report: HostProblemReporter,
   ownName?: string,
 ): ReadonlySet<string> {
@@ -40,8 +40,8 @@ export function checkHost(
 const onlyAddress: ReadonlySet<string> = new Set(["address"]);
 
 function checkHostObject(
-  entries: readonly UnvalidatedLoginAttribute[],
-  host: UnvalidatedLoginValue,
+  entries: readonly UnvalidatedSshAttribute[],
+  host: UnvalidatedSshSettingValue,
   report: HostProblemReporter,
   ownName: string | undefined,
 ): ReadonlySet<string> {
@@ -73,7 +73,7 @@ function checkHostObject(
 
 /** Reports unknown setting names, and returns whether one of them looks like a misspelling of `address`. */
 function checkNames(
-  entries: readonly UnvalidatedLoginAttribute[],
+  entries: readonly UnvalidatedSshAttribute[],
   report: HostProblemReporter,
   ownName: string | undefined,
 ): boolean {
@@ -94,7 +94,7 @@ function checkNames(
 
 /** Checks that a host's `groups` setting is a list or set of valid group names. */
 function checkGroups(
-  { kind, items, description, range }: UnvalidatedLoginValue,
+  { kind, items, description, range }: UnvalidatedSshSettingValue,
   report: DiagnosticCallback,
 ): void {
   if (kind === "unknown" || kind === "null") return;
@@ -107,7 +107,7 @@ function checkGroups(
   }
 }
 
-function checkAddress(address: UnvalidatedLoginValue, report: HostProblemReporter): ReadonlySet<string> {
+function checkAddress(address: UnvalidatedSshSettingValue, report: HostProblemReporter): ReadonlySet<string> {
   const problem = findAddressProblem(address);
   if (problem === undefined) return new Set();
   report(problem, "address");
@@ -120,7 +120,7 @@ function findAddressProblem({
   description,
   isFromSource,
   range,
-}: UnvalidatedLoginValue): Diagnostic | undefined {
+}: UnvalidatedSshSettingValue): Diagnostic | undefined {
   switch (kind) {
     case "unknown":
       return undefined;

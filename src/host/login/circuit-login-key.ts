@@ -12,7 +12,7 @@
  * The parts of a key in the provider's `circuit_logins` map of SSH secrets. The host has type `P`, which is either a
  * string or an expression that evaluates to a string.
  */
-export interface CircuitLoginKeyParts<P = string> {
+export interface LoginSecretsMapKeyParts<P = string> {
   readonly circuit: string;
   /** The host that the SSH secrets apply to, or undefined if they apply to any host. */
   readonly host?: P | undefined;
@@ -24,12 +24,12 @@ export function entryNameSegments<P>({
   circuit,
   host,
   member,
-}: CircuitLoginKeyParts<P>): readonly (string | P)[] {
+}: LoginSecretsMapKeyParts<P>): readonly (string | P)[] {
   if (member === undefined) return host === undefined ? [circuit] : [`${circuit}/`, host];
   return host === undefined ? [`${circuit}//${member}`] : [`${circuit}/`, host, `/${member}`];
 }
 
-export const formatEntryName = (parts: CircuitLoginKeyParts): string => entryNameSegments(parts).join("");
+export const formatEntryName = (parts: LoginSecretsMapKeyParts): string => entryNameSegments(parts).join("");
 
 /**
  * Returns the last segment of a `circuit_logins` key: `NAME` for a step, or `handler.NAME` for a handler. The prefix is
@@ -48,7 +48,7 @@ export const getMemberName = (entryMember: string): string => entryMember.replac
  * Splits a key of the form `CIRCUIT/HOST/STEP` into its parts. The key is stored in the state as `ssh.login`, so it
  * identifies a step even after the step is removed from the configuration.
  */
-export function parseEntryName(name: string): CircuitLoginKeyParts {
+export function parseEntryName(name: string): LoginSecretsMapKeyParts {
   const [circuit = "", host, member] = name.split("/");
   return { circuit, host, member };
 }
@@ -57,7 +57,7 @@ export function parseEntryName(name: string): CircuitLoginKeyParts {
  * Returns the keys to try when looking up SSH secrets in the `circuit_logins` map, most specific first:
  * `CIRCUIT/HOST/STEP`, `CIRCUIT//STEP`, `CIRCUIT/HOST` and `CIRCUIT`.
  */
-export function listFallbackNames({ circuit, host, member }: CircuitLoginKeyParts): readonly string[] {
+export function listFallbackNames({ circuit, host, member }: LoginSecretsMapKeyParts): readonly string[] {
   return [
     ...(member === undefined
       ? []

@@ -11,7 +11,7 @@ import { isEntries } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { getMemberName, listFallbackNames, parseEntryName } from "./circuit-login-key.ts";
-import type { LoginProblem } from "./login-settings.ts";
+import type { LoginSettingsProblem } from "./login-settings.ts";
 
 /**
  * Looks up the secrets for an `ssh` block, such as its password, in the provider's `circuit_logins` map.
@@ -25,7 +25,7 @@ import type { LoginProblem } from "./login-settings.ts";
 export function findCircuitLogin(
   logins: Value | undefined,
   ssh: Value | undefined,
-): Value | LoginProblem | undefined {
+): Value | LoginSettingsProblem | undefined {
   const name = getLoginName(ssh);
   if (name === undefined) return undefined;
   if (logins !== undefined && isUnknown(logins)) return unknownSecretProblem;
@@ -65,7 +65,7 @@ function findEntry(name: string, logins: Value | undefined): Value | undefined {
 const getEntries = ({ data }: Value): ReadonlyMap<string, Value> | undefined =>
   isEntries(data) ? data : undefined;
 
-const unknownSecretProblem: LoginProblem = {
+const unknownSecretProblem: LoginSettingsProblem = {
   problem:
     "Conn3x cannot log in to the host yet, because one of its login secrets is known only after apply.",
   unknown: true,

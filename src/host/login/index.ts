@@ -18,8 +18,8 @@ export {
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";
 export {
-  type UnvalidatedLoginValue,
-  type UnvalidatedLoginAttribute,
+  type UnvalidatedSshSettingValue,
+  type UnvalidatedSshAttribute,
   loginInputFromValue,
 } from "./login-input.ts";
 export {
@@ -39,7 +39,7 @@ export {
   jumpHostSettingNames,
   missingBastionAddressError,
   isJumpPathSetting,
-  type JumpPathSetting,
+  type JumpHostSettingName,
   jumpPathSettings,
   warnOfRepeatedJumpHosts,
 } from "./jump-path.ts";
@@ -53,4 +53,4 @@ export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
 // Merging of SSH settings, and identification of the host that they connect to.
 export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
 export { getHostIdentity } from "./endpoint.ts";
-export { mergeLoginSettings, type LoginProblem } from "./login-settings.ts";
+export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";

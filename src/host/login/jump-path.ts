@@ -10,16 +10,16 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { UnvalidatedLoginAttribute, UnvalidatedLoginValue } from "./login-input.ts";
+import type { UnvalidatedSshAttribute, UnvalidatedSshSettingValue } from "./login-input.ts";
 import { sshBlock } from "./schema.ts";
 import { unknownSettingError } from "./setting-names.ts";
 
 /** The mutually exclusive settings that specify how to reach a host. */
 export const jumpPathSettings = ["proxy_jump", "proxy_command", "bastion"] as const;
 
-export type JumpPathSetting = (typeof jumpPathSettings)[number];
+export type JumpHostSettingName = (typeof jumpPathSettings)[number];
 
-export const isJumpPathSetting = (name: string): name is JumpPathSetting =>
+export const isJumpPathSetting = (name: string): name is JumpHostSettingName =>
   (jumpPathSettings as readonly string[]).includes(name);
 
 const { attributes } = sshBlock.blocks.bastion!;
@@ -45,7 +45,7 @@ export const jumpHostSecretName = (index: number, setting: string): string => `b
  * @param reportName receives the errors for unknown setting names, while `report` receives all other errors
  */
 export function checkJumpHosts(
-  input: UnvalidatedLoginValue,
+  input: UnvalidatedSshSettingValue,
   report: DiagnosticCallback,
   reportName: DiagnosticCallback = report,
 ): void {
@@ -66,7 +66,7 @@ export function checkJumpHosts(
 }
 
 function checkJumpHost(
-  jumpHost: UnvalidatedLoginValue,
+  jumpHost: UnvalidatedSshSettingValue,
   report: DiagnosticCallback,
   reportName: DiagnosticCallback,
 ): void {
@@ -97,8 +97,8 @@ export const missingBastionAddressError = (range: SourceRange): Diagnostic =>
 
 /** Reports an error if more than one of `proxy_jump`, `proxy_command` and `bastion` is set. */
 export function checkOneJumpPath(
-  settings: readonly UnvalidatedLoginAttribute[],
-  report: (problem: Diagnostic, setting: JumpPathSetting) => void,
+  settings: readonly UnvalidatedSshAttribute[],
+  report: (problem: Diagnostic, setting: JumpHostSettingName) => void,
 ): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
   const [first, second] = jumpPathSettings.filter((name) => {
@@ -121,7 +121,7 @@ export function checkOneJumpPath(
  * Checks whether a setting has a value. Before evaluation, any expression other than `null` counts as set. After
  * evaluation, null, unknown values and empty lists count as unset.
  */
-const isSet = ({ kind, isFromSource, items }: UnvalidatedLoginValue): boolean =>
+const isSet = ({ kind, isFromSource, items }: UnvalidatedSshSettingValue): boolean =>
   isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
 /**
@@ -129,7 +129,7 @@ const isSet = ({ kind, isFromSource, items }: UnvalidatedLoginValue): boolean =>
  * intentional.
  */
 export function warnOfRepeatedJumpHosts(
-  settings: readonly UnvalidatedLoginAttribute[],
+  settings: readonly UnvalidatedSshAttribute[],
   report: DiagnosticCallback,
 ): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
@@ -156,13 +156,13 @@ interface JumpHost {
   readonly range: SourceRange;
 }
 
-function parseProxyJump(jump: UnvalidatedLoginValue | undefined): readonly JumpHost[] {
+function parseProxyJump(jump: UnvalidatedSshSettingValue | undefined): readonly JumpHost[] {
   const words = jump?.text?.split(",") ?? [];
   return words.map((word) => ({ name: word.trim().replace(/^(ssh:\/\/)?(.+@)?/, ""), range: jump!.range }));
 }
 
 /** Returns the jump hosts in a `bastion` list whose address and port are known. */
-const listBastions = (list: UnvalidatedLoginValue | undefined): readonly JumpHost[] =>
+const listBastions = (list: UnvalidatedSshSettingValue | undefined): readonly JumpHost[] =>
   (list?.items ?? []).flatMap(({ entries = [] }) => {
     const [address, port] = ["address", "port"].map(
       (name) => entries.find((entry) => entry.name === name)?.value,

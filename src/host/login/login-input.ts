@@ -9,7 +9,7 @@ import { friendlyTypeName } from "../../values/type-text.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 
 /** A host entry or SSH setting to validate. It comes either from unevaluated HCL or from an evaluated value. */
-export interface UnvalidatedLoginValue {
+export interface UnvalidatedSshSettingValue {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
   /** A description of the input's type for use in messages, such as `a number`. */
   readonly description: string;
@@ -18,17 +18,17 @@ export interface UnvalidatedLoginValue {
   /** The content of a string, or the source text of a number. */
   readonly text?: string;
   /** The elements, if the input is a list. */
-  readonly items?: readonly UnvalidatedLoginValue[];
+  readonly items?: readonly UnvalidatedSshSettingValue[];
   /** The attributes, if the input is an object. */
-  readonly entries?: readonly UnvalidatedLoginAttribute[];
+  readonly entries?: readonly UnvalidatedSshAttribute[];
   readonly range: SourceRange;
 }
 
-export interface UnvalidatedLoginAttribute {
+export interface UnvalidatedSshAttribute {
   /** The name of the attribute, or undefined if the name is not a literal. */
   readonly name: string | undefined;
   readonly nameRange: SourceRange;
-  readonly value: UnvalidatedLoginValue;
+  readonly value: UnvalidatedSshSettingValue;
 }
 
 /**
@@ -36,7 +36,7 @@ export interface UnvalidatedLoginAttribute {
  *
  * @param range the range of the whole expression. It is also used for nested values, whose locations are unknown.
  */
-export function loginInputFromValue(marked: Value, range: SourceRange): UnvalidatedLoginValue {
+export function loginInputFromValue(marked: Value, range: SourceRange): UnvalidatedSshSettingValue {
   const value = unmark(marked);
   const { data, type } = value;
   const name = friendlyTypeName(type);

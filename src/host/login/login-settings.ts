@@ -4,14 +4,14 @@
 
 import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { Unknown, type Value } from "../../values/value.ts";
-import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
+import type { Bastion, PartialLoginSettings, SshLoginSettings } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
 /**
  * Explains why the SSH settings are unusable, for example because the address is missing. `problem` is the message, in
  * complete sentences.
  */
-export interface LoginProblem {
+export interface LoginSettingsProblem {
   readonly problem: string;
   /** Whether the cause is a value that is known only after apply. */
   readonly unknown: boolean;
@@ -23,7 +23,9 @@ export interface LoginProblem {
  *
  * @param blocks `ssh` blocks or maps of their settings. Later ones override earlier ones, and null values are skipped.
  */
-export function mergeLoginSettings(...blocks: readonly (Value | undefined)[]): PartialLogin | LoginProblem {
+export function mergeLoginSettings(
+  ...blocks: readonly (Value | undefined)[]
+): PartialLoginSettings | LoginSettingsProblem {
   const settings = new Map<string, Plain>();
   for (const block of blocks) {
     const plain = block === undefined ? null : toPlain(block);
@@ -67,9 +69,9 @@ export function mergeLoginSettings(...blocks: readonly (Value | undefined)[]): P
     keepalive: getNumber(settings, "keepalive"),
     become: getBoolean(settings, "become"),
     becomeUser: getString(settings, "become_user"),
-    becomeMethod: getString(settings, "become_method") as Login["becomeMethod"] | undefined,
+    becomeMethod: getString(settings, "become_method") as SshLoginSettings["becomeMethod"] | undefined,
     becomePassword: getString(settings, "become_password"),
-    transport: getString(settings, "transport") as Login["transport"] | undefined,
+    transport: getString(settings, "transport") as SshLoginSettings["transport"] | undefined,
   };
 }
 
@@ -91,7 +93,9 @@ const readCommonSettings = (settings: LoginSettingsByName) => ({
   identitiesOnly: getBoolean(settings, "identities_only"),
   hostKey: getString(settings, "host_key"),
   knownHostsFile: getString(settings, "known_hosts_file"),
-  hostKeyChecking: getString(settings, "host_key_checking") as Login["hostKeyChecking"] | undefined,
+  hostKeyChecking: getString(settings, "host_key_checking") as
+    | SshLoginSettings["hostKeyChecking"]
+    | undefined,
   hostKeyAlgorithms: getString(settings, "host_key_algorithms"),
   kexAlgorithms: getString(settings, "kex_algorithms"),
   ciphers: getString(settings, "ciphers"),

@@ -42,7 +42,7 @@ export const invalidStatus = 73;
 export const newFileMode = 0o644;
 
 /** The expected file content, as bytes or as a SHA-256 hash. It is used to verify the upload. */
-type ExpectedContent = Buffer | { readonly sha256: string };
+type ExpectedFileContent = Buffer | { readonly sha256: string };
 
 const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
@@ -60,7 +60,7 @@ export const putScript: typeof putCommands = (request, source, run) =>
  * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putCommands(
-  request: PutFileRequest & { readonly content: ExpectedContent },
+  request: PutFileRequest & { readonly content: ExpectedFileContent },
   source: Script,
   run: string,
 ): Script {
@@ -132,7 +132,7 @@ ${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTempora
 
 export const octal = (mode: number): string => mode.toString(8).padStart(4, "0");
 
-export const hashContent = (content: ExpectedContent): string =>
+export const hashContent = (content: ExpectedFileContent): string =>
   Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
 
 const refuseInPlace = raw(

@@ -32,7 +32,7 @@ export function toTimerDelay(seconds: number): number {
 }
 
 /** A shared resource that is released when its last user is done. */
-export interface RefCountedResource {
+export interface RefCountedHandle {
   users: number;
 }
 
@@ -41,7 +41,7 @@ export interface RefCountedResource {
  * @param end called when the last reference is released
  * @returns a function that releases the reference and is safe to call more than once
  */
-export function retain(shared: RefCountedResource, end: () => void): () => void {
+export function retain(shared: RefCountedHandle, end: () => void): () => void {
   shared.users++;
   let held = true;
   return () => {

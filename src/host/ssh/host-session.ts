@@ -6,7 +6,7 @@
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
-import type { Login } from "./login/login.ts";
+import type { SshLoginSettings } from "./login/login.ts";
 import {
   createRenewableLink,
   createServerState,
@@ -30,14 +30,14 @@ type RequestAborter = (error: HostError) => void;
  */
 const defaultReadBudgetSeconds = 300;
 
-const readBudgetMs = ({ commandTimeout }: Login, seconds = defaultReadBudgetSeconds): number =>
+const readBudgetMs = ({ commandTimeout }: SshLoginSettings, seconds = defaultReadBudgetSeconds): number =>
   toTimerDelay(Math.max(seconds, commandTimeout));
 
 /**
  * Returns the error for a host that has exceeded the total time allowed for read-only queries.
  * @param first the error from the query that was running when the time ran out, if any
  */
-function readTimeoutError({ host }: Login, first?: HostError): HostError {
+function readTimeoutError({ host }: SshLoginSettings, first?: HostError): HostError {
   return new HostError(
     "unreachable",
     host,
@@ -64,7 +64,7 @@ export interface HostSession extends Session {
  * @param server the state that is shared with other sessions to the same SSH server
  */
 export function createHostSession(
-  login: Login,
+  login: SshLoginSettings,
   transport: Transport,
   run: string = createRunId(),
   reading?: number,

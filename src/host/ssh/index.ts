@@ -1,17 +1,21 @@
 /**
  * @module The public interface for communicating with hosts. `createSessionPool` opens one {@link Session} for each
- * distinct set of SSH connection settings ({@link Login}). Failures are reported as {@link HostError}.
+ * distinct set of SSH connection settings ({@link SshLoginSettings}). Failures are reported as {@link HostError}.
  */
 export { canSendInline } from "./files/put-file.ts";
-export { type RequestPipeline, type PipelineSlot, createRequestPipeline } from "./shell/request-pipeline.ts";
+export {
+  type RequestPipeline,
+  type RequestPipelinePosition,
+  createRequestPipeline,
+} from "./shell/request-pipeline.ts";
 export { PipelineAbortedError, HostError, type HostErrorCode } from "./host-error.ts";
-export type { Bastion, Login } from "./login/login.ts";
-export type { LoginWarning } from "./transport/transport.ts";
-export { type PartialLogin, resolveLogin } from "./login/resolve-login.ts";
+export type { Bastion, SshLoginSettings } from "./login/login.ts";
+export type { LoginSettingsWarning } from "./transport/transport.ts";
+export { type PartialLoginSettings, resolveLogin } from "./login/resolve-login.ts";
 export type {
-  SessionLoginControl,
+  SshReloginControl,
   NewFileUploadRequest,
-  CommandOwnerProject,
+  RunningCommandOrigin,
   RunCommandRequest,
   Session,
   SessionPool,
@@ -19,7 +23,12 @@ export type {
   RequestLogOptions,
 } from "./session.ts";
 export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
-export type { ResponseEvent, RequestEvent, HostEvent, HostTracingOptions } from "./trace/host-event.ts";
+export type {
+  HostResponseLogEvent,
+  HostRequestLogEvent,
+  HostLogEvent,
+  HostTracingOptions,
+} from "./trace/host-event.ts";
 export { createRedactor } from "./trace/redactor.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";

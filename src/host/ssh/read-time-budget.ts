@@ -3,7 +3,7 @@
  * slow host could hold it up for a long time without any single query timing out.
  */
 
-export interface ReadTimeBudget {
+export interface HostQueryTimeBudget {
   /** Records the start of a query. Each call must be matched by a call to {@link end}. */
   begin(): void;
   end(): void;
@@ -25,7 +25,10 @@ export interface ReadTimeBudget {
  * query is pending.
  * @param limit the total time allowed, in milliseconds
  */
-export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadTimeBudget {
+export function createReadBudget(
+  limit: number,
+  now: () => number = () => performance.now(),
+): HostQueryTimeBudget {
   let spent = 0;
   let waiting = 0;
   let since = 0;

@@ -6,17 +6,17 @@ import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-p
 import { withRefusalAdvice } from "./auth-failure-advice.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
-import type { Login } from "./login/login.ts";
+import type { SshLoginSettings } from "./login/login.ts";
 import { createServerState, type SharedSshdState } from "./login/renewable-connection.ts";
 import type { SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
-import { type HostEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
+import { type HostLogEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
 import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";
 import { tracedTransport } from "./trace/traced-transport.ts";
 import { createTransport } from "./transport/choose-transport.ts";
 import { createConnectionLimiter, openFilesLimit } from "./transport/connection-limit.ts";
-import type { LoginWarning, Transport } from "./transport/transport.ts";
+import type { LoginSettingsWarning, Transport } from "./transport/transport.ts";
 
 export interface SessionPoolOptions {
   /** Overrides the SSH client implementation for all hosts. By default, each host's `transport` setting selects it. */
@@ -41,7 +41,7 @@ export interface SessionPoolOptions {
    * Called with warnings about SSH settings, such as an unsupported `ssh_config` option. Duplicate warnings are
    * reported only once.
    */
-  warn?(warning: LoginWarning): void;
+  warn?(warning: LoginSettingsWarning): void;
   /** Receives connection and request events with secrets masked. If it is unset, no events are collected. */
   readonly tracing?: HostTracingOptions;
 }
@@ -59,7 +59,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
    * The SSH connection settings whose secrets have not been added to `loginMask` yet. They are added on first use,
    * because most runs never need to mask a message.
    */
-  const pending: Login[] = [];
+  const pending: SshLoginSettings[] = [];
   const maskLogins = (text: string): string => {
     for (const secret of pending.splice(0).flatMap(sensitiveStrings)) loginMask.add(secret);
     return loginMask.conceal(text);
@@ -78,7 +78,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
     });
   const limiter = createConnectionLimiter(baseTransport, openFilesLimit());
   const transport = trace ? tracedTransport(limiter.transport, trace.report) : limiter.transport;
-  const create = (login: Login): HostSession => {
+  const create = (login: SshLoginSettings): HostSession => {
     const { refusalAdvice } = login;
     pending.push(login);
     const session = createTraced(login);
@@ -92,13 +92,13 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
     proxyJump,
     proxyCommand,
     sshConfigFile,
-  }: Login): SharedSshdState => {
+  }: SshLoginSettings): SharedSshdState => {
     const jumpHosts = bastions.map((jumpHost) => [jumpHost.address, jumpHost.port]);
     const key = JSON.stringify([address, port, jumpHosts, proxyJump, proxyCommand, sshConfigFile]);
     if (!servers.has(key)) servers.set(key, createServerState());
     return servers.get(key)!;
   };
-  const createTraced = (login: Login): HostSession => {
+  const createTraced = (login: SshLoginSettings): HostSession => {
     if (trace === undefined) return createHostSession(login, transport, run, reading, getServerState(login));
     for (const secret of [...loginSecrets(login), ...sensitiveStrings(login)]) trace.add(secret);
     // A host without a name is labelled with its address, which may be sensitive.
@@ -142,12 +142,12 @@ function createRedactingTracer({
     nameOf,
     conceal: hide,
     hidesCommands: () => hidesCommands || hasShort(),
-    report: (event: HostEvent) => report(mapEventStrings(event, (text) => hide(text))),
+    report: (event: HostLogEvent) => report(mapEventStrings(event, (text) => hide(text))),
   };
 }
 
 /** Returns the passwords, passphrases and private keys in the SSH settings of a host and its jump hosts. */
-function loginSecrets(login: Login): readonly string[] {
+function loginSecrets(login: SshLoginSettings): readonly string[] {
   const { becomePassword, bastions = [] } = login;
   const all = [login, ...bastions].flatMap(({ password, passphrase, privateKey }) => [
     password,
@@ -157,7 +157,9 @@ function loginSecrets(login: Login): readonly string[] {
   return [...all, becomePassword].filter((secret) => secret !== undefined);
 }
 
-function deduplicateWarnings(report: (warning: LoginWarning) => void): (warning: LoginWarning) => void {
+function deduplicateWarnings(
+  report: (warning: LoginSettingsWarning) => void,
+): (warning: LoginSettingsWarning) => void {
   const reported = new Set<string>();
   return (warning) => {
     if (reported.has(warning.text)) return;
@@ -169,7 +171,7 @@ function deduplicateWarnings(report: (warning: LoginWarning) => void): (warning:
 /**
  * Returns a cache key for sharing SSH connections. It includes every connection setting except the host's display name.
  */
-function connectionKey(login: Login): string {
+function connectionKey(login: SshLoginSettings): string {
   const { host: _label, ...settings } = login;
   return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -185,7 +187,7 @@ const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
  * `proxy_command` or `proxy_jump` may be split into arguments and echoed in pieces, so each of its words is included as
  * well.
  */
-function sensitiveStrings(login: Login): readonly string[] {
+function sensitiveStrings(login: SshLoginSettings): readonly string[] {
   const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));
   const parsed = [login.proxyCommand, login.proxyJump];
   const words = findRegisteredSecrets(parsed.filter(isString)).flatMap((secret) => secret.split(separator));

@@ -4,9 +4,9 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../shell/put-file-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
-import type { Login } from "./login/login.ts";
-import type { PipelineSlot } from "./shell/request-pipeline.ts";
-import type { AuthenticatedLogin } from "./transport/transport.ts";
+import type { SshLoginSettings } from "./login/login.ts";
+import type { RequestPipelinePosition } from "./shell/request-pipeline.ts";
+import type { AuthenticatedSshIdentity } from "./transport/transport.ts";
 
 /** The exit status and unmodified output of a command. */
 export interface CommandResult {
@@ -78,7 +78,7 @@ export interface RunCommandRequest {
 }
 
 /** Whether a running command was started by this project or by another one. */
-export type CommandOwnerProject = "ours" | "others";
+export type RunningCommandOrigin = "ours" | "others";
 
 /** File content that is streamed to the host, so that it can be larger than the available memory. */
 export interface StreamedContent {
@@ -97,7 +97,7 @@ export interface FileUploadRequest extends PutFileRequest {
    * Set to send this write without waiting for earlier changes to finish. The host skips it if an earlier change in the
    * sequence fails. Only supported for small files without a validation command.
    */
-  readonly link?: PipelineSlot;
+  readonly link?: RequestPipelinePosition;
   /** The log options for the validation command. File content is never logged. */
   readonly written?: RequestLogOptions;
 }
@@ -125,7 +125,7 @@ export interface FileUploadResult {
  * event loop tick are sent together, and identical queries are sent only once.
  */
 export interface Session {
-  readonly login: Login;
+  readonly login: SshLoginSettings;
   /**
    * Runs a short, read-only, built-in script as the become user, in a persistent shell on the host. The script runs in
    * `/` with the C locale, umask 022 and empty input. Environment variables that change the behaviour of tools are
@@ -141,7 +141,7 @@ export interface Session {
    * @param link a pipeline position. The script then only runs if all earlier requests in the pipeline have succeeded.
    * @throws HostError in the same cases as {@link query}, or PipelineAbortedError if the script was skipped
    */
-  mutate(script: Script, written?: RequestLogOptions, link?: PipelineSlot): Promise<CommandResult>;
+  mutate(script: Script, written?: RequestLogOptions, link?: RequestPipelinePosition): Promise<CommandResult>;
   /**
    * Runs a command on a separate channel.
    * @throws HostError in the same cases as {@link query}, or with code `timeout` if the command exceeds its timeout
@@ -153,7 +153,7 @@ export interface Session {
    * are matched by their `work` and `sharedWork` keys, and can only be found on hosts with `/proc`.
    * @throws HostError in the same cases as {@link query}
    */
-  findOrphanedCommand(requests: readonly RunCommandRequest[]): Promise<CommandOwnerProject | undefined>;
+  findOrphanedCommand(requests: readonly RunCommandRequest[]): Promise<RunningCommandOrigin | undefined>;
   /**
    * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
    * sets the owner and mode, and renames it over the target.
@@ -169,13 +169,13 @@ export interface Session {
    * @param link a pipeline position, as for {@link mutate}
    * @throws HostError in the same cases as {@link mutate}, or with code `write` if the script was killed on the host
    */
-  putNew(files: readonly NewFileUploadRequest[], link?: PipelineSlot): Promise<FileUploadResult>;
+  putNew(files: readonly NewFileUploadRequest[], link?: RequestPipelinePosition): Promise<FileUploadResult>;
   /**
    * Closes the connection and clears any cached login failure, for example after a reboot. Pending requests fail with
    * code `closed`, and the next request reconnects.
    */
   reset(): Promise<void>;
-  readonly access: SessionLoginControl;
+  readonly access: SshReloginControl;
   /** The numbers of requests and SSH channels used, for benchmarks and verbose (`-v`) output. */
   readonly counters: SessionCounters;
 }
@@ -184,12 +184,12 @@ export interface Session {
  * Lets a step inspect the current SSH login or log in again. Changes to the user's groups, login shell or sshd settings
  * only take effect after a new login.
  */
-export interface SessionLoginControl {
+export interface SshReloginControl {
   /**
    * Returns details of the current SSH login, such as the user and host key. Returns undefined before the first
    * connection, or if the host is managed locally without SSH.
    */
-  current(): AuthenticatedLogin | undefined;
+  current(): AuthenticatedSshIdentity | undefined;
   /** Checks whether `user` is the session's login user or become user. */
   actsAs(user: string): boolean;
   /**
@@ -201,7 +201,7 @@ export interface SessionLoginControl {
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
   /** Returns every session in this run that has logged in to the same SSH server, including this session. */
-  all(): readonly SessionLoginControl[];
+  all(): readonly SshReloginControl[];
 }
 
 export interface SessionCounters {
@@ -219,7 +219,7 @@ export interface SessionPool {
    * Returns the session for the given SSH connection settings. This never fails, because the connection is not opened
    * until the first request.
    */
-  session(login: Login): Session;
+  session(login: SshLoginSettings): Session;
   /** Registers a secret that must be masked in the log. It is absent if logging is disabled. */
   readonly conceal?: (secret: string) => void;
   /**

@@ -45,7 +45,7 @@ export function getLoopItems(
   collection: Value,
   expression: Expression,
   evaluator: Evaluator,
-): readonly CollectionItem[] | undefined {
+): readonly ForLoopKeyValue[] | undefined {
   if (collection.data === null) {
     const detail = "A null value cannot be used as the collection in a 'for' expression.";
     reportFailure(evaluator, expression, "null-iteration", "Iteration over null value", detail);
@@ -66,7 +66,7 @@ export function getLoopItems(
  */
 export function bindLoopVariables(
   names: { readonly keyName: string | undefined; readonly valueName: string },
-  item: CollectionItem,
+  item: ForLoopKeyValue,
   collection: Value,
   evaluator: Evaluator,
 ): Evaluator {
@@ -80,7 +80,7 @@ export function bindLoopVariables(
 function buildTuple(
   expression: ForExpression,
   collection: Value,
-  items: readonly CollectionItem[],
+  items: readonly ForLoopKeyValue[],
   evaluator: Evaluator,
   marks: Set<ValueMark>,
 ): Value | undefined {
@@ -101,7 +101,7 @@ function buildObject(
   expression: ForExpression,
   keyExpression: Expression,
   collection: Value,
-  items: readonly CollectionItem[],
+  items: readonly ForLoopKeyValue[],
   evaluator: Evaluator,
   marks: Set<ValueMark>,
 ): Value | undefined {
@@ -191,7 +191,7 @@ function reportDuplicateKey(expression: Expression, key: Value, evaluator: Evalu
 }
 
 /** The key and value for one iteration over a collection. */
-export interface CollectionItem {
+export interface ForLoopKeyValue {
   /** The index in a list or tuple, the key in a map or object, or the element itself in a set. */
   readonly key: Value;
   readonly value: Value;
@@ -201,7 +201,7 @@ export interface CollectionItem {
  * Returns the keys and values of a collection in the order in which `for` visits them. Returns undefined if the value
  * is unknown or is not a collection.
  */
-export function listCollectionItems({ type, data }: Value): readonly CollectionItem[] | undefined {
+export function listCollectionItems({ type, data }: Value): readonly ForLoopKeyValue[] | undefined {
   if (isElements(data)) {
     if (type.kind === "set") return data.map((value) => ({ key: value, value }));
     return data.map((value, index) => ({ key: numberValue(index), value }));

@@ -1,7 +1,7 @@
 /** @module Finds the references in an expression without evaluating it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { PathStep } from "../../values/path.ts";
-import { type BoundNames, forEachSubexpression, noBoundNames } from "../hcl/subexpressions.ts";
+import { forEachSubexpression, type LoopVariableNames, noBoundNames } from "../hcl/subexpressions.ts";
 import type { Expression } from "../hcl/syntax-tree.ts";
 
 /**
@@ -33,14 +33,18 @@ export function findReferences(expression: Expression): readonly ExpressionRefer
   return found.sort((a, b) => a.range.start - b.range.start);
 }
 
-function visit(expression: Expression, bound: BoundNames, found: ExpressionReference[]): void {
+function visit(expression: Expression, bound: LoopVariableNames, found: ExpressionReference[]): void {
   if (expression.kind === "variable" || expression.kind === "attributeAccess" || expression.kind === "index")
     visitTraversal(expression, bound, found);
   else forEachSubexpression(expression, bound, (part, inner) => visit(part, inner, found));
 }
 
 /** Records the reference for a chain of attribute and index accesses, and any references inside its keys. */
-function visitTraversal(expression: Expression, bound: BoundNames, found: ExpressionReference[]): void {
+function visitTraversal(
+  expression: Expression,
+  bound: LoopVariableNames,
+  found: ExpressionReference[],
+): void {
   const steps: { readonly step: PathStep | undefined; readonly end: number }[] = [];
   let base = expression;
   while (base.kind === "attributeAccess" || base.kind === "index") {

@@ -6,7 +6,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
 import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/value.ts";
-import type { SplatExpression, SplatStep } from "../hcl/syntax-tree.ts";
+import type { SplatAccessStep, SplatExpression } from "../hcl/syntax-tree.ts";
 import { getAttribute, getElement } from "./attribute-and-index-access.ts";
 import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 
@@ -24,7 +24,7 @@ type SplatElementMapper = (value: Value, evaluator: Evaluator) => Value;
 /**
  * Compiles the accesses that follow `[*]` into a function. Index keys are evaluated once rather than for each element.
  */
-function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): SplatElementMapper {
+function compileSteps(steps: readonly SplatAccessStep[], evaluator: Evaluator): SplatElementMapper {
   const functions = steps.map((step): SplatElementMapper => {
     if (step.kind === "attribute")
       return (value, elementEvaluator) => getAttribute(value, step.name, step, elementEvaluator);

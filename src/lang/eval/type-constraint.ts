@@ -44,14 +44,19 @@ export function parseTypeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const diagnostics: Diagnostic[] = [];
-  const addError: ConstraintErrorReporter = (code, summary, detail, { file, start, end }) => {
+  const addError: TypeConstraintErrorReporter = (code, summary, detail, { file, start, end }) => {
     diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file, start, end } }));
   };
   const constraint = readQuoted(expression, addError) ?? readType(expression, addError);
   return { ...constraint, diagnostics };
 }
 
-type ConstraintErrorReporter = (code: string, summary: string, detail: string, range: SourceRange) => void;
+type TypeConstraintErrorReporter = (
+  code: string,
+  summary: string,
+  detail: string,
+  range: SourceRange,
+) => void;
 
 const primitives: Readonly<Record<string, Type>> = {
   string: stringType,
@@ -63,7 +68,7 @@ const constructors = ["list", "set", "map", "object", "tuple"];
 const anyType: TypeConstraint = { type: dynamicType, defaults: undefined };
 const invalidTypeSummary = "Invalid type specification";
 
-function readType(expression: Expression, addError: ConstraintErrorReporter): TypeConstraint {
+function readType(expression: Expression, addError: TypeConstraintErrorReporter): TypeConstraint {
   switch (expression.kind) {
     case "variable":
       return readName(expression.name, expression, addError);
@@ -79,7 +84,7 @@ function readType(expression: Expression, addError: ConstraintErrorReporter): Ty
   return anyType;
 }
 
-function readName(name: string, range: SourceRange, addError: ConstraintErrorReporter): TypeConstraint {
+function readName(name: string, range: SourceRange, addError: TypeConstraintErrorReporter): TypeConstraint {
   if (Object.hasOwn(primitives, name)) return { type: primitives[name]!, defaults: undefined };
   if (constructors.includes(name)) {
     const example =
@@ -110,7 +115,10 @@ function readName(name: string, range: SourceRange, addError: ConstraintErrorRep
  * Parses the legacy quoted types "string", "list" and "map", which are valid only at the top level. Returns undefined
  * if the expression is not a literal string.
  */
-function readQuoted(expression: Expression, addError: ConstraintErrorReporter): TypeConstraint | undefined {
+function readQuoted(
+  expression: Expression,
+  addError: TypeConstraintErrorReporter,
+): TypeConstraint | undefined {
   const [part] = expression.kind === "template" ? expression.parts : [];
   if (expression.kind !== "template" || part?.kind !== "literal" || expression.parts.length !== 1)
     return undefined;
@@ -126,7 +134,7 @@ function readQuoted(expression: Expression, addError: ConstraintErrorReporter): 
   return anyType;
 }
 
-function readConstructor(call: FunctionCall, addError: ConstraintErrorReporter): TypeConstraint {
+function readConstructor(call: FunctionCall, addError: TypeConstraintErrorReporter): TypeConstraint {
   const { name } = call;
   if (name === "optional") {
     addError(
@@ -165,7 +173,7 @@ function readConstructor(call: FunctionCall, addError: ConstraintErrorReporter):
   return { type, defaults: element.defaults && { element: element.defaults } };
 }
 
-function readTuple(argument: Expression, addError: ConstraintErrorReporter): TypeConstraint {
+function readTuple(argument: Expression, addError: TypeConstraintErrorReporter): TypeConstraint {
   if (argument.kind !== "tuple") {
     addError(
       "invalid-type-constraint",
@@ -185,7 +193,7 @@ function readTuple(argument: Expression, addError: ConstraintErrorReporter): Typ
   };
 }
 
-function readObject(argument: Expression, addError: ConstraintErrorReporter): TypeConstraint {
+function readObject(argument: Expression, addError: TypeConstraintErrorReporter): TypeConstraint {
   if (argument.kind !== "object") {
     addError(
       "invalid-type-constraint",
@@ -220,7 +228,7 @@ function readObject(argument: Expression, addError: ConstraintErrorReporter): Ty
   return { type, defaults: { values, attributes: inner } };
 }
 
-function attributeName(key: Expression, addError: ConstraintErrorReporter): string | undefined {
+function attributeName(key: Expression, addError: TypeConstraintErrorReporter): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
   addError(
@@ -232,13 +240,16 @@ function attributeName(key: Expression, addError: ConstraintErrorReporter): stri
   return undefined;
 }
 
-interface AttributeConstraint extends TypeConstraint {
+interface AttributeTypeConstraint extends TypeConstraint {
   readonly optional: boolean;
   /** The default value, converted to the attribute's type. */
   readonly value?: Value;
 }
 
-function readAttribute(expression: Expression, addError: ConstraintErrorReporter): AttributeConstraint {
+function readAttribute(
+  expression: Expression,
+  addError: TypeConstraintErrorReporter,
+): AttributeTypeConstraint {
   if (expression.kind !== "call" || expression.name !== "optional")
     return { ...readType(expression, addError), optional: false };
   const [typeExpression, defaultExpression, extra] = expression.args;
@@ -264,7 +275,7 @@ function readAttribute(expression: Expression, addError: ConstraintErrorReporter
 function readDefault(
   expression: Expression,
   type: Type,
-  addError: ConstraintErrorReporter,
+  addError: TypeConstraintErrorReporter,
 ): Value | undefined {
   const { value, diagnostics } = evaluate(expression, createScope({}));
   if (hasErrors(diagnostics)) {

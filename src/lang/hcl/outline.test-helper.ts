@@ -4,7 +4,13 @@
  * Operators use prefix notation, as in `(+ 1 (* 2 a))`. Literal text is shown as a JSON string, and parentheses in the
  * source as `(paren …)`.
  */
-import type { Expression, HclBody, SplatStep, TemplatePart, TemplateStripMarkers } from "./syntax-tree.ts";
+import type {
+  Expression,
+  HclBody,
+  SplatAccessStep,
+  TemplatePart,
+  TemplateStripMarkers,
+} from "./syntax-tree.ts";
 
 export function outlineBody(body: HclBody): string {
   return body.items
@@ -65,7 +71,7 @@ export function outline(expression: Expression): string {
   }
 }
 
-function outlineStep(step: SplatStep): string {
+function outlineStep(step: SplatAccessStep): string {
   switch (step.kind) {
     case "attribute":
       return `.${step.name}`;

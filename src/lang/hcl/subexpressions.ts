@@ -4,15 +4,15 @@
 import type {
   Expression,
   ForExpression,
-  SplatStep,
+  SplatAccessStep,
   TemplateExpression,
   TemplatePart,
 } from "./syntax-tree.ts";
 
 /** The names of the loop variables that enclosing `for` expressions and directives declare. They shadow outer names. */
-export type BoundNames = ReadonlySet<string>;
+export type LoopVariableNames = ReadonlySet<string>;
 
-export const noBoundNames: BoundNames = new Set();
+export const noBoundNames: LoopVariableNames = new Set();
 
 /**
  * Calls `visit` for each direct subexpression in source order. An unquoted object key is a literal string, so it is not
@@ -22,8 +22,8 @@ export const noBoundNames: BoundNames = new Set();
  */
 export function forEachSubexpression(
   expression: Expression,
-  bound: BoundNames,
-  visit: (part: Expression, bound: BoundNames) => void,
+  bound: LoopVariableNames,
+  visit: (part: Expression, bound: LoopVariableNames) => void,
 ): void {
   if (expression.kind === "template") forEachTemplateExpression(expression.parts, bound, visit);
   else if (expression.kind === "for") {
@@ -71,15 +71,15 @@ function listSubexpressions(
   }
 }
 
-const splatKeys = (steps: readonly SplatStep[]): readonly Expression[] =>
+const splatKeys = (steps: readonly SplatAccessStep[]): readonly Expression[] =>
   steps.flatMap((step) =>
     step.kind === "index" ? [step.key] : step.kind === "splat" ? splatKeys(step.steps) : [],
   );
 
 function forEachTemplateExpression(
   parts: readonly TemplatePart[],
-  bound: BoundNames,
-  visit: (part: Expression, bound: BoundNames) => void,
+  bound: LoopVariableNames,
+  visit: (part: Expression, bound: LoopVariableNames) => void,
 ): void {
   for (const part of parts) {
     if (part.kind === "interpolation") visit(part.expression, bound);
@@ -96,9 +96,9 @@ function forEachTemplateExpression(
 
 /** Returns a copy of `bound`, the set of loop variables in scope, with the key and value variables of a `for` added. */
 export function addBoundNames(
-  bound: BoundNames,
+  bound: LoopVariableNames,
   { keyName, valueName }: { readonly keyName: string | undefined; readonly valueName: string },
-): BoundNames {
+): LoopVariableNames {
   const names = new Set(bound).add(valueName);
   return keyName === undefined ? names : names.add(keyName);
 }

@@ -57,14 +57,14 @@ export type Expression =
   | TupleExpression
   | ObjectExpression
   | ForExpression
-  | DualFormExpression;
+  | ExpressionWithInternalForm;
 
 /**
  * An expression that the compiler generates in two equivalent forms. The parser never produces this node.
  * `written` is standard HCL, and is used for printing and analysis. `meaning` uses Conn3x's internal extensions, and is
  * evaluated instead if the evaluator supports them.
  */
-export interface DualFormExpression extends SourceRange {
+export interface ExpressionWithInternalForm extends SourceRange {
   readonly kind: "meant";
   /**
    * The form of the expression that only Conn3x can evaluate. It may refer to internal variables, whose names are
@@ -175,20 +175,20 @@ export interface SplatExpression extends SourceRange {
   readonly kind: "splat";
   readonly form: "attribute" | "full";
   readonly source: Expression;
-  readonly steps: readonly SplatStep[];
+  readonly steps: readonly SplatAccessStep[];
 }
 
 /**
  * One attribute or index access that a splat applies to each element, such as `.id` in `a[*].id`. It can also be a
  * nested splat.
  */
-export type SplatStep =
+export type SplatAccessStep =
   | (SourceRange & { readonly kind: "attribute"; readonly name: string })
   | (SourceRange & { readonly kind: "index"; readonly key: Expression; readonly legacy: boolean })
   | (SourceRange & {
       readonly kind: "splat";
       readonly form: SplatExpression["form"];
-      readonly steps: readonly SplatStep[];
+      readonly steps: readonly SplatAccessStep[];
     });
 
 export interface FunctionCall extends SourceRange {

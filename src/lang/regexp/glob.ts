@@ -13,13 +13,13 @@
  * Two places cannot import this module: the host filter of the HTML report runs in a browser, and `compiler/lower/host-order.ts`
  * emits HCL.
  */
-import { compileGoRegExp, type GoRegExp, type PatternError } from "./go-regexp.ts";
+import { compileGoRegExp, type GoRegExp, type RegExpSyntaxError } from "./go-regexp.ts";
 
 /** Translates a pattern in which `*` matches any string and `?` any character. Every other character is literal. */
 export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
 
 /** The characters that negate a bracket expression. OpenSSH's glob(3) accepts only `!`, and fnmatch(3) also `^`. */
-export type BracketNegationCharacters = "!" | "!^";
+export type GlobNegationCharacters = "!" | "!^";
 
 /**
  * Compiles a pattern as fnmatch(3) does without flags in the C locale: wildcards also match slashes, a backslash escapes the next
@@ -29,7 +29,7 @@ export type BracketNegationCharacters = "!" | "!^";
  */
 export function compileFnmatch(
   pattern: string,
-  negations: BracketNegationCharacters = "!^",
+  negations: GlobNegationCharacters = "!^",
 ): (text: string) => boolean {
   const bracket = String.raw`\[([${negations}]|(?![${negations}]))(\]${member}*|${member}+)\]`;
   const tokens = toBytes(pattern).matchAll(new RegExp(String.raw`${bracket}|\\(.?)|.`, "gs"));
@@ -132,10 +132,10 @@ function joinAtStars(parts: readonly string[], flags: string): RegExp {
   return new RegExp(`^${first}${middle}${last === undefined ? "" : `.*${last}`}$`, flags);
 }
 
-const brokenPattern: PatternError = { problem: "syntax error in pattern" };
+const brokenPattern: RegExpSyntaxError = { problem: "syntax error in pattern" };
 
 /** Translates a pattern for relative paths. `*` and `?` do not match slashes, and `**` matches any number of directories. */
-export function globRegExp(pattern: string): GoRegExp | PatternError {
+export function globRegExp(pattern: string): GoRegExp | RegExpSyntaxError {
   let source = "";
   let braces = 0;
   for (let at = 0; at < pattern.length; ) {

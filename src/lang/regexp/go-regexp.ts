@@ -43,18 +43,19 @@ export const getNamedGroup = ({ groups, positions }: GoMatch, name: string): str
     .find((group) => group !== undefined);
 
 /** The error for an invalid pattern. The message follows Go's wording and has no trailing full stop. */
-export interface PatternError {
+export interface RegExpSyntaxError {
   readonly problem: string;
 }
 
-export const isGoRegExp = (compiled: GoRegExp | PatternError): compiled is GoRegExp => "matches" in compiled;
+export const isGoRegExp = (compiled: GoRegExp | RegExpSyntaxError): compiled is GoRegExp =>
+  "matches" in compiled;
 
 /** The cache of compiled patterns. A configuration typically has few patterns but evaluates them for every host. */
-const compiled = new Map<string, GoRegExp | PatternError>();
+const compiled = new Map<string, GoRegExp | RegExpSyntaxError>();
 const maximumCacheSize = 200;
 
 /** Compiles a pattern in Go's syntax and caches the result. Returns an error object if Go would reject the pattern. */
-export function compileGoRegExp(pattern: string): GoRegExp | PatternError {
+export function compileGoRegExp(pattern: string): GoRegExp | RegExpSyntaxError {
   const cached = compiled.get(pattern);
   if (cached !== undefined) return cached;
   if (compiled.size >= maximumCacheSize) compiled.clear();
@@ -63,7 +64,7 @@ export function compileGoRegExp(pattern: string): GoRegExp | PatternError {
   return result;
 }
 
-function compile(pattern: string): GoRegExp | PatternError {
+function compile(pattern: string): GoRegExp | RegExpSyntaxError {
   // The library is loaded on demand, so that a plan without regular expressions does not pay for loading it.
   const library: typeof import("re2js") = require("re2js");
   try {
@@ -114,7 +115,7 @@ function wrapRegExp(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp
   };
 }
 
-function toPatternError({ error, input }: RE2JSSyntaxException): PatternError {
+function toPatternError({ error, input }: RE2JSSyntaxException): RegExpSyntaxError {
   const part = input === null || input === "" ? "" : ` in ${input}`;
   const missing = /^(?:\(\?(?:[=!]|<[=!])|\\[1-9])/.test(input ?? "");
   const hint = missing

@@ -73,14 +73,14 @@ export interface GrpcMethod<Request extends DescMessage, Response extends DescMe
 }
 
 /** A method of a generated service, such as `Resource.method.plan`. */
-export type MethodSchema<Request extends DescMessage, Response extends DescMessage> = Pick<
+export type GrpcMethodSchema<Request extends DescMessage, Response extends DescMessage> = Pick<
   DescMethod,
   "name" | "parent"
 > & { readonly input: Request; readonly output: Response };
 
 /** Creates the path and the codecs for a method of a generated service. */
 export function createMethod<Request extends DescMessage, Response extends DescMessage>(
-  { name, parent, input, output }: MethodSchema<Request, Response>,
+  { name, parent, input, output }: GrpcMethodSchema<Request, Response>,
   unknownFields: UnknownFieldPolicy = "skip",
 ): GrpcMethod<Request, Response> {
   return {

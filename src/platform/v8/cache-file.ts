@@ -18,7 +18,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../files/write.ts";
 
 /** A file that stores a V8 code cache. Its methods never throw. */
-export interface CacheFile {
+export interface CodeCacheFile {
   read(): Buffer | undefined;
   /** Writes the cache. The `content` callback is not called if the location is not writable. */
   write(content: () => Buffer): void;
@@ -35,14 +35,14 @@ const maxCaches = 8;
  * @param identity a string that changes whenever the bundle changes. It is needed because V8 validates a cache only by
  *   V8 version, flags and source length.
  */
-export const createBundleCache = (bundle: string, identity: string): CacheFile =>
+export const createBundleCache = (bundle: string, identity: string): CodeCacheFile =>
   cacheFile(`${bundle}.cache`, identity, () => true);
 
 /**
  * Returns a cache file in `$XDG_CACHE_HOME/conn3x/code` (by default in `~/.cache`), or undefined if the user has no
  * such directory.
  */
-export function createUserCache(identity: string, environment = process.env): CacheFile | undefined {
+export function createUserCache(identity: string, environment = process.env): CodeCacheFile | undefined {
   const base = environment.XDG_CACHE_HOME || join(environment.HOME ?? "", ".cache");
   if (!isAbsolute(base)) return undefined;
   const directory = join(base, "conn3x", "code");
@@ -69,7 +69,7 @@ function removeOldest(directory: string): void {
  * Creates an object that reads and writes a cache file. `prepare` runs before each write, and can return false to skip
  * the write.
  */
-function cacheFile(path: string, identity: string, prepare: () => boolean): CacheFile {
+function cacheFile(path: string, identity: string, prepare: () => boolean): CodeCacheFile {
   // The header is padded because V8 copies cache data that is not aligned to eight bytes.
   const line = `${process.version} ${process.arch} ${identity}\n`;
   const stamp = Buffer.from(line.padEnd(8 * Math.ceil(line.length / 8)));

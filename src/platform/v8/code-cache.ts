@@ -10,10 +10,10 @@ import { readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { Script } from "node:vm";
-import { type CacheFile, createBundleCache, createUserCache } from "./cache-file.ts";
+import { type CodeCacheFile, createBundleCache, createUserCache } from "./cache-file.ts";
 import { keepBytecode, restoreFlags } from "./flags.ts";
 
-export interface CachedModule<Exports> {
+export interface CodeCachedModule<Exports> {
   readonly exports: Exports;
   /** Whether V8 accepted an existing code cache for this module. */
   readonly wasCached: boolean;
@@ -38,7 +38,7 @@ const contributingRuns = 4;
  *
  * @param file the absolute path of a CommonJS module
  */
-export function requireCached<Exports>(file: string): CachedModule<Exports> {
+export function requireCached<Exports>(file: string): CodeCachedModule<Exports> {
   const { ino, size, ctimeMs, uid } = statSync(file);
   const identity = `${ino}-${size}-${ctimeMs}`;
   const cache = uid === process.getuid?.() ? createBundleCache(file, identity) : createUserCache(identity);
@@ -48,7 +48,11 @@ export function requireCached<Exports>(file: string): CachedModule<Exports> {
 }
 
 /** Runs the source code of a CommonJS module as if it had been loaded from `file`, using the cache if one is given. */
-export function runCached<Exports>(file: string, source: string, cache?: CacheFile): CachedModule<Exports> {
+export function runCached<Exports>(
+  file: string,
+  source: string,
+  cache?: CodeCacheFile,
+): CodeCachedModule<Exports> {
   const wrapped = `(function (module, exports, require, __filename, __dirname) {${source}\n})`;
   const cached = cache?.read();
   const script = new Script(wrapped, { filename: file, cachedData: cached?.subarray(0, -1) });

@@ -12,7 +12,7 @@ import { createSocketDirectory } from "../../platform/grpc/socket.ts";
 import { startPermittedPlugin } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
 import type { EnvironmentVariables } from "../plugin-opt-in.ts";
-import type { LaunchOptions } from "./launch-options.ts";
+import type { PluginLaunchOptions } from "./launch-options.ts";
 import { pluginError } from "./plugin-error.ts";
 
 export interface PluginChildProcess {
@@ -44,7 +44,7 @@ const maxOutputLength = 4000;
  * @throws PluginError if the process cannot be started
  */
 export async function startChild(
-  launch: LaunchOptions,
+  launch: PluginLaunchOptions,
   protocol: EnvironmentVariables,
 ): Promise<PluginChildProcess> {
   const { program, directory } = await spawnPlugin(launch, protocol);
@@ -67,7 +67,7 @@ export async function startChild(
   return { pid, directory, ended, end, ...readOutput(program.stdout, program.stderr) };
 }
 
-async function spawnPlugin({ name, path, environment }: LaunchOptions, protocol: EnvironmentVariables) {
+async function spawnPlugin({ name, path, environment }: PluginLaunchOptions, protocol: EnvironmentVariables) {
   const socket = await createSocketDirectory().catch((error: unknown) => {
     throw pluginError(
       name,

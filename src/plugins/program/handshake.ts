@@ -5,7 +5,7 @@
  */
 import { dirname, resolve } from "node:path";
 import { quoted } from "../../diagnostics/quote-names.ts";
-import type { LaunchOptions } from "./launch-options.ts";
+import type { PluginLaunchOptions } from "./launch-options.ts";
 import { pluginError, protocolError } from "./plugin-error.ts";
 
 export const protocolVersion = "1";
@@ -14,7 +14,7 @@ export type PluginListenAddress =
   | { readonly path: string }
   | { readonly host: string; readonly port: number };
 
-export interface Handshake {
+export interface ParsedPluginHandshake {
   /** The version of the plug-in itself, as opposed to the protocol version. */
   readonly version: string;
   readonly address: PluginListenAddress;
@@ -30,9 +30,9 @@ export interface Handshake {
  */
 export function parseHandshake(
   line: string,
-  { name, version: pinned }: Pick<LaunchOptions, "name" | "version">,
+  { name, version: pinned }: Pick<PluginLaunchOptions, "name" | "version">,
   directory: string,
-): Handshake {
+): ParsedPluginHandshake {
   const [, protocol] = /^conn3x\|(\d+)\|/.exec(line) ?? [];
   if (protocol !== undefined && protocol !== protocolVersion)
     throw pluginError(

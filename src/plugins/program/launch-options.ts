@@ -2,7 +2,7 @@
 import type { EnvironmentVariables } from "../plugin-opt-in.ts";
 import type { ExecutablePluginSettings } from "../settings-file.ts";
 
-export interface LaunchOptions {
+export interface PluginLaunchOptions {
   /** The name of the plug-in, such as `conn3x-resource-motd`. */
   readonly name: string;
   /** The absolute path of the executable. */
@@ -25,7 +25,7 @@ export function createLaunchOptions(
   path: string,
   parentEnvironment: EnvironmentVariables,
   { environment = [], timeout = 30 }: ExecutablePluginSettings = {},
-): LaunchOptions {
+): PluginLaunchOptions {
   // Always pass PATH, because scripts need it to find their interpreter.
   const passed = ["PATH", ...environment].map((variable) => [variable, parentEnvironment[variable]]);
   return {
@@ -38,7 +38,10 @@ export function createLaunchOptions(
 }
 
 /** Returns launch options whose environment is limited to PATH and the variables that the plug-in declares. */
-export function restrictEnvironment<L extends LaunchOptions>(launch: L, declared: readonly string[]): L {
+export function restrictEnvironment<L extends PluginLaunchOptions>(
+  launch: L,
+  declared: readonly string[],
+): L {
   const passed = Object.entries(launch.environment).filter(
     ([variable]) => variable === "PATH" || declared.includes(variable),
   );

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import { checkPluginsAllowed, type PluginLoadContext } from "../plugin-opt-in.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
 import { findProgram, type PluginExecutable } from "./discovery.ts";
-import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
+import { createLaunchOptions, type PluginLaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import {
   lockFile,
   matchesPin,
@@ -30,7 +30,7 @@ import { PluginError, pluginError } from "./plugin-error.ts";
 export async function resolvePinnedProgram(
   name: string,
   context: PluginLoadContext,
-): Promise<LaunchOptions & PluginExecutable> {
+): Promise<PluginLaunchOptions & PluginExecutable> {
   const program = await findAllowedProgram(name, context);
   const pin = readPins(context.directory)[name];
   if (pin === undefined)
@@ -64,7 +64,7 @@ export async function pinPrograms(
 }
 
 async function resolvePin(
-  program: LaunchOptions & PluginExecutable,
+  program: PluginLaunchOptions & PluginExecutable,
   pin: PluginLockEntry | undefined,
   upgrade: boolean,
 ): Promise<PluginLockEntry> {
@@ -85,7 +85,7 @@ async function resolvePin(
 async function findAllowedProgram(
   name: string,
   context: PluginLoadContext,
-): Promise<LaunchOptions & PluginExecutable> {
+): Promise<PluginLaunchOptions & PluginExecutable> {
   const settings = checkPluginsAllowed([name], context) ?? readSettings(context.directory);
   if (!("programs" in settings)) throw new PluginError(settings);
   const found = await findProgram(name, context);
@@ -93,7 +93,7 @@ async function findAllowedProgram(
 }
 
 function createMismatchError(
-  { name, path, checksum }: LaunchOptions & PluginExecutable,
+  { name, path, checksum }: PluginLaunchOptions & PluginExecutable,
   { version, checksums }: PluginLockEntry,
 ): PluginError {
   const pinned =

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Test } from "../../platform/grpc/testing/examples.generated.ts";
-import { createLaunchOptions, type LaunchOptions } from "./launch-options.ts";
+import { createLaunchOptions, type PluginLaunchOptions } from "./launch-options.ts";
 import { startPlugin } from "./plugin-process.ts";
 import { fakeProgram, isRunning, writeProgram } from "./testing/fake-program.ts";
 
@@ -21,7 +21,7 @@ const parentEnvironment = {
   REGION: "north",
 };
 
-async function start(text: string, changes: Partial<LaunchOptions> = {}) {
+async function start(text: string, changes: Partial<PluginLaunchOptions> = {}) {
   const path = writeProgram(join(mkdtempSync(join(root, "case-")), "program"), text);
   const plugin = await startPlugin({
     ...createLaunchOptions("conn3x-resource-x", path, parentEnvironment, {

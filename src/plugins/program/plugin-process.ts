@@ -10,13 +10,13 @@ import type { GrpcMethod } from "../../platform/grpc/protobuf.ts";
 import { type PluginChildProcess, startChild } from "./child-process.ts";
 import { connectToPlugin } from "./connection.ts";
 import { decodeResponse, methodName } from "./grpc-method-call.ts";
-import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
-import { type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
+import { type ParsedPluginHandshake, parseHandshake, protocolVersion } from "./handshake.ts";
+import { type PluginLaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { PluginSupervisor } from "./supervisor.ts";
 
 /** The version and environment variables that a plug-in declares in its handshake. */
-type PluginManifest = Omit<Handshake, "address">;
+type PluginManifest = Omit<ParsedPluginHandshake, "address">;
 
 export interface PluginProcess {
   readonly pid: number;
@@ -44,7 +44,7 @@ const maxResponseBytes = 64 * mebibyte;
  *
  * @throws PluginError if startup fails, in which case the process and its directory are cleaned up
  */
-export const startPlugin = async (launch: LaunchOptions): Promise<PluginProcess> =>
+export const startPlugin = async (launch: PluginLaunchOptions): Promise<PluginProcess> =>
   startPluginWithCertificate(launch, selfSignedCertificate());
 
 /**
@@ -54,7 +54,7 @@ export const startPlugin = async (launch: LaunchOptions): Promise<PluginProcess>
  * @throws PluginError if startup fails
  */
 export async function startPluginWithCertificate(
-  launch: LaunchOptions,
+  launch: PluginLaunchOptions,
   certificate: PemCertificate,
 ): Promise<PluginProcess> {
   const { name } = launch;
@@ -98,7 +98,7 @@ export async function startPluginWithCertificate(
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function readManifest(launch: LaunchOptions): Promise<PluginManifest> {
+export async function readManifest(launch: PluginLaunchOptions): Promise<PluginManifest> {
   const { manifest, close } = await startPlugin(restrictEnvironment(launch, []));
   await close();
   return manifest;

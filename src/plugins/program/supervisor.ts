@@ -4,11 +4,11 @@
  */
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { PluginChildProcess } from "./child-process.ts";
-import type { LaunchOptions } from "./launch-options.ts";
+import type { PluginLaunchOptions } from "./launch-options.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 
 export class PluginSupervisor {
-  readonly #launch: LaunchOptions;
+  readonly #launch: PluginLaunchOptions;
   readonly #child: PluginChildProcess;
   readonly #waiting = new Set<{ readonly during: string; readonly reject: (error: PluginError) => void }>();
   #fault: PluginError | undefined;
@@ -16,7 +16,7 @@ export class PluginSupervisor {
   /** Whether the plug-in has received data from the configuration or a host, which may include secrets. */
   hasReceivedValues = false;
 
-  constructor(launch: LaunchOptions, child: PluginChildProcess) {
+  constructor(launch: PluginLaunchOptions, child: PluginChildProcess) {
     this.#launch = launch;
     this.#child = child;
     void child.ended.then((how) => {

@@ -11,7 +11,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import type { GrpcRequestSender } from "./grpc-method-call.ts";
-import type { LaunchOptions } from "./launch-options.ts";
+import type { PluginLaunchOptions } from "./launch-options.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
 /** The bundled source code of `thread.ts`. It is embedded as a string because the provider must be a single file. */
@@ -19,7 +19,7 @@ declare const pluginThreadSource: string;
 
 /** The data that is passed to a plug-in's worker thread at startup. */
 export interface PluginWorkerData {
-  readonly launch: LaunchOptions;
+  readonly launch: PluginLaunchOptions;
   readonly certificate: PemCertificate;
   /**
    * The message port to the calling thread. The worker first sends the plug-in's process ID, and then one
@@ -59,7 +59,7 @@ const threadGraceSeconds = 30;
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function startBlockingPlugin(launch: LaunchOptions): Promise<SynchronousPluginClient> {
+export async function startBlockingPlugin(launch: PluginLaunchOptions): Promise<SynchronousPluginClient> {
   const { port1: port, port2 } = new MessageChannel();
   const completedCalls = new Int32Array(new SharedArrayBuffer(4));
   const workerData: PluginWorkerData = {

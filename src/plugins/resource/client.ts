@@ -11,7 +11,7 @@ import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
  * An error that indicates an invalid plug-in response. The message completes the sentence "The plug-in's METHOD
  * response …" and must not include attribute values.
  */
-export class InvalidResponseError extends Error {}
+export class InvalidPluginResponseError extends Error {}
 
 /** An error that a plug-in deliberately returned in the `error` field of a response. */
 export class PluginReportedError extends PluginError {}
@@ -19,17 +19,17 @@ export class PluginReportedError extends PluginError {}
 /**
  * Calls a method of a resource plug-in and returns the converted response.
  *
- * @param read validates and converts the response, and throws {@link InvalidResponseError} if it is invalid
+ * @param read validates and converts the response, and throws {@link InvalidPluginResponseError} if it is invalid
  * @throws PluginError if the call fails, or if the response is an error or is invalid
  */
-export type PluginCaller = <Request extends DescMessage, Response extends DescMessage, Result>(
+export type PluginMethodCaller = <Request extends DescMessage, Response extends DescMessage, Result>(
   method: GrpcMethod<Request, Response>,
   request: NoInfer<MessageInitShape<Request>>,
   read: (response: NoInfer<MessageShape<Response>>) => Result,
 ) => Result;
 
 export const createCaller =
-  (plugin: string, send: GrpcRequestSender): PluginCaller =>
+  (plugin: string, send: GrpcRequestSender): PluginMethodCaller =>
   (method, request, read) => {
     const response = decodeResponse(plugin, method, send(method.path, method.request.encode(request)));
     if ("error" in response && isMessage(response.error, ErrorSchema))
@@ -37,7 +37,7 @@ export const createCaller =
     try {
       return read(response);
     } catch (error) {
-      if (!(error instanceof InvalidResponseError)) throw error;
+      if (!(error instanceof InvalidPluginResponseError)) throw error;
       throw protocolError(plugin, `The plug-in's ${method.name} response ${error.message}.`);
     }
   };

@@ -10,7 +10,7 @@ import { parseDeclaration } from "./kind-declaration.ts";
 import { getPluginKindName } from "./kind-name.ts";
 import { createOperationHooks } from "./operation-hooks.ts";
 import { createPlanningHooks } from "./planning-hooks.ts";
-import { createReadHooks, type ExecutablePluginKind } from "./read-hooks.ts";
+import { createReadHooks, type PluginResourceType } from "./read-hooks.ts";
 
 /**
  * Fetches a plug-in's schema and creates a resource type whose hooks call the plug-in.
@@ -23,7 +23,7 @@ export function createProgramKind(program: string, send: GrpcRequestSender): Kin
   const declaration = call(service.getSchema, {}, parseDeclaration);
   const { schema, id, ownAttributes, exclusive } = declaration;
   const reading = createReadHooks(call, declaration);
-  const kind: ExecutablePluginKind = {
+  const kind: PluginResourceType = {
     role: "step",
     name,
     type: `conn3x_${name}`,

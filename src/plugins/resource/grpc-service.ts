@@ -9,7 +9,7 @@ import { Resource } from "./resource.generated.ts";
  * A JSON-encoded value that is sent to a plug-in. `unknown` lists JSON Pointers to the parts that are not known until
  * apply.
  */
-export type WireValue = {
+export type PluginJsonValue = {
   readonly json: string;
   readonly unknown: string[];
 };

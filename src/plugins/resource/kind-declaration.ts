@@ -17,15 +17,15 @@ import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-f
 import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
-import { InvalidResponseError } from "./client.ts";
+import { InvalidPluginResponseError } from "./client.ts";
 import { type OptionalPluginMethod, optionalMethods } from "./grpc-service.ts";
 import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
-import { type DeclaredAttributes, decodeAttributeValue, requireAttribute } from "./responses.ts";
+import { decodeAttributeValue, type PluginDeclaredAttributes, requireAttribute } from "./responses.ts";
 import { intactAttributes, intactName } from "./write-only-attributes.ts";
 
-export interface KindDeclaration {
+export interface PluginResourceDeclaration {
   readonly schema: ResourceSchema;
-  readonly ownAttributes: DeclaredAttributes;
+  readonly ownAttributes: PluginDeclaredAttributes;
   readonly id: InstanceIdBuilder;
   /**
    * The names of the attributes that the plug-in needs to read a resource from the host. They are passed to its Query
@@ -41,9 +41,9 @@ const occupiesAnyFileType: Occupies = () => ({ fileType: "anything", followsLink
 /**
  * Converts a plug-in's GetSchema response to the schema and metadata of its resource type.
  *
- * @throws InvalidResponseError if the schema is invalid
+ * @throws InvalidPluginResponseError if the schema is invalid
  */
-export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
+export function parseDeclaration(response: GetSchemaResponse): PluginResourceDeclaration {
   const ownAttributes = new Map(
     response.attributes.map((attribute) => [attribute.name, parseAttribute(attribute)]),
   );
@@ -73,22 +73,22 @@ export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
 
 function checkNames(
   response: GetSchemaResponse,
-  ownAttributes: DeclaredAttributes,
+  ownAttributes: PluginDeclaredAttributes,
   identities: readonly string[],
 ): void {
   if (ownAttributes.size < response.attributes.length)
-    throw new InvalidResponseError("declares two attributes with the same name");
+    throw new InvalidPluginResponseError("declares two attributes with the same name");
   for (const { writeOnly } of ownAttributes.values())
     if (writeOnly !== undefined && ownAttributes.has(writeOnly))
-      throw new InvalidResponseError(
+      throw new InvalidPluginResponseError(
         `declares the attribute ${quoted(writeOnly)}, which Conn3x adds automatically`,
       );
-  if (identities.length === 0) throw new InvalidResponseError("does not declare an identity attribute");
+  if (identities.length === 0) throw new InvalidPluginResponseError("does not declare an identity attribute");
   for (const pattern of [response.id, response.lock, ...response.paths])
     for (const name of settingsInPathPattern({ pattern })) requireAttribute(ownAttributes, name, "identity");
   const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
-    throw new InvalidResponseError(
+    throw new InvalidPluginResponseError(
       `declares an ID template that does not include {${unnamed}}, so two objects could have the same ID`,
     );
   for (const name of response.attributes.flatMap(({ follows }) => follows))
@@ -97,14 +97,14 @@ function checkNames(
     (name) => !optionalMethods.includes(name as OptionalPluginMethod),
   );
   if (unknown !== undefined)
-    throw new InvalidResponseError(`lists ${quoted(unknown)}, which is not an optional method`);
+    throw new InvalidPluginResponseError(`lists ${quoted(unknown)}, which is not an optional method`);
 }
 
 function parseAttribute(attribute: WireAttribute): AttributeSchema {
   const { name, type: typeName, description, defaultJson, follows, writeOnly } = attribute;
   const { required, optional, computed, sensitive, identity, observed } = attribute;
   const invalid = (why: string) =>
-    new InvalidResponseError(`declares the attribute ${quoted(name)}, which ${why}`);
+    new InvalidPluginResponseError(`declares the attribute ${quoted(name)}, which ${why}`);
   const type = typeFromJson(tryParseJson(typeName) ?? typeName);
   if (type === undefined || hasDynamic(type)) throw invalid(`has the unknown type ${quoted(typeName)}`);
   const problem = findAttributeProblem(attribute, type);

@@ -7,10 +7,10 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { InvalidResponseError, type PluginCaller, PluginReportedError } from "./client.ts";
+import { InvalidPluginResponseError, type PluginMethodCaller, PluginReportedError } from "./client.ts";
 import { service } from "./grpc-service.ts";
-import type { KindDeclaration } from "./kind-declaration.ts";
-import type { ExecutablePluginKind } from "./read-hooks.ts";
+import type { PluginResourceDeclaration } from "./kind-declaration.ts";
+import type { PluginResourceType } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
 import type {
   Operation as WireOperation,
@@ -20,10 +20,10 @@ import type {
 import { requireShellSafe } from "./responses.ts";
 
 export function createOperationHooks(
-  call: PluginCaller,
-  { schema, id }: KindDeclaration,
+  call: PluginMethodCaller,
+  { schema, id }: PluginResourceDeclaration,
   isOurs: (facts: string, object: PlainObject) => boolean,
-): Pick<ExecutablePluginKind, "operate" | "remove"> {
+): Pick<PluginResourceType, "operate" | "remove"> {
   const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
     do: "refuse",
     code: "host-read-failed",
@@ -71,16 +71,18 @@ function decodeOperation({ operation }: WireOperation): Operation {
     return { do: "command", ...decodeScript(run), ...stdin, accept: [0], shown: (output) => output };
   }
   if (operation.case !== "wait")
-    throw new InvalidResponseError("contains an operation other than put, run or wait");
+    throw new InvalidPluginResponseError("contains an operation other than put, run or wait");
   const { purpose, timeout = 60, ...command } = decodeScript(operation.value);
   return { do: "wait", probe: { type: "command", ...command, timeout }, interval: 1, timeout, purpose };
 }
 
 function decodePut({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {
   if (!/^\/.*[^/]$/s.test(path))
-    throw new InvalidResponseError("contains a put operation whose path is relative or ends with a slash");
+    throw new InvalidPluginResponseError(
+      "contains a put operation whose path is relative or ends with a slash",
+    );
   if (!/^(?:[0-7]{3,4})?$/.test(mode))
-    throw new InvalidResponseError("contains a mode that is not three or four octal digits");
+    throw new InvalidPluginResponseError("contains a mode that is not three or four octal digits");
   return {
     do: "put",
     path: requireShellSafe(path),
@@ -98,9 +100,9 @@ const secondsPerWeek = 7 * 24 * 3600;
 
 function decodeScript({ script, purpose, timeout }: WireScript) {
   if (script === "" || purpose === "")
-    throw new InvalidResponseError("contains an operation without a script or a purpose");
+    throw new InvalidPluginResponseError("contains an operation without a script or a purpose");
   if (timeout > secondsPerWeek)
-    throw new InvalidResponseError("contains a timeout that is longer than one week");
+    throw new InvalidPluginResponseError("contains a timeout that is longer than one week");
   // Log a description instead of the script itself. The script may contain an encoded secret, which log masking would
   // miss.
   const written = `(plug-in script: ${sanitizeLine(purpose)})`;

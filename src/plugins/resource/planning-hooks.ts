@@ -10,25 +10,25 @@ import type { ChangeAction } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { InvalidResponseError, type PluginCaller } from "./client.ts";
+import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { actions, service } from "./grpc-service.ts";
-import type { KindDeclaration } from "./kind-declaration.ts";
-import type { ExecutablePluginKind } from "./read-hooks.ts";
+import type { PluginResourceDeclaration } from "./kind-declaration.ts";
+import type { PluginResourceType } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
   DiagnosticsResponse,
   PlanResponse,
   Diagnostic as WireDiagnostic,
 } from "./resource.generated.ts";
-import { type DeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
+import { type PluginDeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
 
 export function createPlanningHooks(
-  call: PluginCaller,
-  { schema, ownAttributes, has }: KindDeclaration,
-): Pick<ExecutablePluginKind, "check" | "plan" | "changed" | "planCheck"> {
+  call: PluginMethodCaller,
+  { schema, ownAttributes, has }: PluginResourceDeclaration,
+): Pick<PluginResourceType, "check" | "plan" | "changed" | "planCheck"> {
   const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
     diagnostics.map((one) => decodeDiagnostic(ownAttributes, one));
-  const planCheck: ExecutablePluginKind["planCheck"] = (object, found, context) => {
+  const planCheck: PluginResourceType["planCheck"] = (object, found, context) => {
     const request = {
       planned: encodeObject(schema, object),
       found: encodeReadResult(found),
@@ -52,11 +52,11 @@ export function createPlanningHooks(
 }
 
 function decodeDiagnostic(
-  ownAttributes: DeclaredAttributes,
+  ownAttributes: PluginDeclaredAttributes,
   { summary, detail, attribute, warning }: WireDiagnostic,
 ): Diagnostic {
   if (attribute !== "") requireAttribute(ownAttributes, attribute);
-  if (summary === "") throw new InvalidResponseError("contains a diagnostic without a summary");
+  if (summary === "") throw new InvalidPluginResponseError("contains a diagnostic without a summary");
   return {
     severity: warning ? "warning" : "error",
     code: "plugin-diagnostic",
@@ -79,7 +79,11 @@ function buildPlanRequest(schema: BlockSchema, diff: ResourceDiff) {
   };
 }
 
-function amendPlan(ownAttributes: DeclaredAttributes, diff: ResourceDiff, response: PlanResponse): void {
+function amendPlan(
+  ownAttributes: PluginDeclaredAttributes,
+  diff: ResourceDiff,
+  response: PlanResponse,
+): void {
   const computed = parseAttributes(response.computedJson, ownAttributes, "computed");
   for (const name of [...Object.keys(computed), ...response.unknown]) {
     const { optional } = requireAttribute(ownAttributes, name, "computed");
@@ -87,26 +91,27 @@ function amendPlan(ownAttributes: DeclaredAttributes, diff: ResourceDiff, respon
     // it.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
-      throw new InvalidResponseError(`sets ${quoted(name)}, which is already set in the configuration`);
+      throw new InvalidPluginResponseError(`sets ${quoted(name)}, which is already set in the configuration`);
     if (name in computed) diff.setNew(name, computed[name]!);
     else diff.setNewComputed(name);
   }
   for (const name of response.replace) {
     requireAttribute(ownAttributes, name);
     if (!diff.hasChange(name))
-      throw new InvalidResponseError(
+      throw new InvalidPluginResponseError(
         `requests a replacement because of ${quoted(name)}, but that attribute is unchanged`,
       );
     diff.forceReplace(name);
   }
   for (const one of response.diagnostics) {
     const { code, summary, detail, attribute } = decodeDiagnostic(ownAttributes, one);
-    if (attribute === undefined) throw new InvalidResponseError("contains a diagnostic without an attribute");
+    if (attribute === undefined)
+      throw new InvalidPluginResponseError("contains a diagnostic without an attribute");
     diff[one.warning ? "warn" : "veto"](attribute, code, summary, detail);
   }
 }
 
-function callChanged(call: PluginCaller, schema: BlockSchema, input: ChangeHookInput): ChangeAction {
+function callChanged(call: PluginMethodCaller, schema: BlockSchema, input: ChangeHookInput): ChangeAction {
   const request = {
     old: encodeObject(schema, input.old),
     new: encodeObject(schema, input.new),
@@ -116,11 +121,11 @@ function callChanged(call: PluginCaller, schema: BlockSchema, input: ChangeHookI
   return call(service.changed, request, ({ action }) => {
     const response = actions[action];
     if (response === undefined)
-      throw new InvalidResponseError(
+      throw new InvalidPluginResponseError(
         `contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`,
       );
     if (response === "none" && input.proposed !== "none")
-      throw new InvalidResponseError(
+      throw new InvalidPluginResponseError(
         "reports no change, although the configuration or the host differs from the last applied values",
       );
     return response;

@@ -10,15 +10,15 @@ import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { InvalidResponseError, type PluginCaller } from "./client.ts";
-import { service, type WireValue } from "./grpc-service.ts";
-import type { KindDeclaration } from "./kind-declaration.ts";
+import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
+import { type PluginJsonValue, service } from "./grpc-service.ts";
+import type { PluginResourceDeclaration } from "./kind-declaration.ts";
 import { encodeObject } from "./requests.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
-import { type DeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
+import { type PluginDeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
 import { findMissingSecrets, fingerprint } from "./write-only-attributes.ts";
 
-export type ExecutablePluginKind = StepKind<string, WireValue>;
+export type PluginResourceType = StepKind<string, PluginJsonValue>;
 
 /**
  * The marker that is printed after a query script succeeds. Without it, the empty output of a failed script could be
@@ -26,7 +26,7 @@ export type ExecutablePluginKind = StepKind<string, WireValue>;
  */
 const completionMarker = "conn3x-query-complete";
 
-export function createReadHooks(call: PluginCaller, declaration: KindDeclaration) {
+export function createReadHooks(call: PluginMethodCaller, declaration: PluginResourceDeclaration) {
   const { schema, ownAttributes, has } = declaration;
   const observed = (factsJson: string, object: PlainObject) =>
     call(service.observe, { factsJson, object: encodeObject(schema, object) }, ({ foreign, observedJson }) =>
@@ -51,13 +51,13 @@ export function createReadHooks(call: PluginCaller, declaration: KindDeclaration
     fingerprint,
     exists: (facts, object) => observed(facts, object) !== undefined,
     ...(has("Import") && { imported }),
-  } satisfies Partial<ExecutablePluginKind>;
+  } satisfies Partial<PluginResourceType>;
 }
 
 const createFactQuery = (
-  call: PluginCaller,
-  { schema, queried }: KindDeclaration,
-): FactQuery<string, WireValue> => ({
+  call: PluginMethodCaller,
+  { schema, queried }: PluginResourceDeclaration,
+): FactQuery<string, PluginJsonValue> => ({
   subject: (object) =>
     encodeObject(schema, Object.fromEntries(queried.map((name) => [name, object[name] ?? null]))),
   // Run the plug-in's query in a separate SSH channel. Other resource types share one shell, and a script that hangs or
@@ -80,7 +80,9 @@ const createFactQuery = (
     const request = { subjects: [...subjects], stdout: output.subarray(0, -completionMarker.length) };
     return call(service.parse, request, ({ found }) => {
       if (found.length !== subjects.length)
-        throw new InvalidResponseError(`contains ${found.length} results instead of ${subjects.length}`);
+        throw new InvalidPluginResponseError(
+          `contains ${found.length} results instead of ${subjects.length}`,
+        );
       return found.map(decodeReadResult);
     });
   },
@@ -90,11 +92,11 @@ function decodeReadResult({ state }: WireFound): ReadResult<string> {
   if (state.case === "unreadable") return { state: "unreadable", why: sanitizeLine(state.value) };
   if (state.case === "factsJson") return { state: "present", facts: state.value };
   if (state.case === "absent" && state.value) return { state: "absent" };
-  throw new InvalidResponseError("contains a result that does not set facts, absent or unreadable");
+  throw new InvalidPluginResponseError("contains a result that does not set facts, absent or unreadable");
 }
 
 function mergeObservedValues(
-  ownAttributes: DeclaredAttributes,
+  ownAttributes: PluginDeclaredAttributes,
   object: PlainObject,
   observedValues: PlainObject,
 ): PlainObject {
@@ -103,7 +105,7 @@ function mergeObservedValues(
     if (!observed) continue;
     const value = observedValues[name];
     if (value === undefined)
-      throw new InvalidResponseError(`is missing the observed attribute ${quoted(name)}`);
+      throw new InvalidPluginResponseError(`is missing the observed attribute ${quoted(name)}`);
     // Leave an unset optional attribute as null to avoid a spurious diff. However, if the value on the host differs
     // from the attribute's default, report it as drift.
     const isUnset = optional && !computed && (object[name] ?? null) === null;

@@ -8,7 +8,7 @@ import { getRootName } from "../../revision/object-comparison.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { actions, type WireValue } from "./grpc-service.ts";
+import { actions, type PluginJsonValue } from "./grpc-service.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
 
 const loginBlock = "ssh";
@@ -30,7 +30,7 @@ function withoutSecrets(login: Plain): Plain {
 /** Encodes a key as one segment of a JSON Pointer (RFC 6901). */
 const pointerStep = (key: unknown): string => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 
-function encodeValue(plain: Plain): WireValue {
+function encodeValue(plain: Plain): PluginJsonValue {
   const unknown: string[] = [];
   const write = (part: Plain, pointer: string): string => {
     const inner = (item: Plain, key: string | number) => write(item, pointer + pointerStep(key));
@@ -47,7 +47,7 @@ function encodeValue(plain: Plain): WireValue {
 }
 
 /** Encodes a resource's attributes for a plug-in request. It fills in default values and removes SSH credentials. */
-export function encodeObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
+export function encodeObject({ attributes }: BlockSchema, object: PlainObject): PluginJsonValue {
   const settings = Object.entries(object).map(([name, value]) => [
     name,
     name === loginBlock ? withoutSecrets(value) : (value ?? attributes[name]?.default ?? null),

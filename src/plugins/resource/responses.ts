@@ -1,6 +1,6 @@
 /**
  * @module Validates and converts the values in a resource plug-in's responses. All functions throw
- * `InvalidResponseError` for invalid input.
+ * `InvalidPluginResponseError` for invalid input.
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { fromJson } from "../../values/json/json.ts";
@@ -10,10 +10,10 @@ import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.t
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
-import { InvalidResponseError } from "./client.ts";
+import { InvalidPluginResponseError } from "./client.ts";
 
 /** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every resource type. */
-export type DeclaredAttributes = ReadonlyMap<string, AttributeSchema>;
+export type PluginDeclaredAttributes = ReadonlyMap<string, AttributeSchema>;
 
 type AttributeFlagName = "computed" | "observed" | "identity";
 
@@ -23,15 +23,17 @@ type AttributeFlagName = "computed" | "observed" | "identity";
  * @param flag a flag that must be set on the attribute
  */
 export function requireAttribute(
-  ownAttributes: DeclaredAttributes,
+  ownAttributes: PluginDeclaredAttributes,
   name: string,
   flag?: AttributeFlagName,
 ): AttributeSchema {
   const attribute = ownAttributes.get(name);
   if (attribute === undefined)
-    throw new InvalidResponseError(`refers to the attribute ${quoted(name)}, which is not in the schema`);
+    throw new InvalidPluginResponseError(
+      `refers to the attribute ${quoted(name)}, which is not in the schema`,
+    );
   if (flag !== undefined && !attribute[flag])
-    throw new InvalidResponseError(
+    throw new InvalidPluginResponseError(
       `refers to the attribute ${quoted(name)}, which the schema does not mark as ${flag}`,
     );
   return attribute;
@@ -40,7 +42,7 @@ export function requireAttribute(
 export function decodeAttributeValue(name: string, json: Json | undefined, type: Type): Plain {
   const read = json === undefined ? undefined : fromJson(json, type);
   if (read !== undefined && "value" in read) return toPlain(read.value);
-  throw new InvalidResponseError(
+  throw new InvalidPluginResponseError(
     `contains a value for ${quoted(name)} that is not a JSON-encoded ${friendlyTypeName(type)}`,
   );
 }
@@ -51,12 +53,12 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
  */
 export function parseAttributes(
   text: string,
-  ownAttributes: DeclaredAttributes,
+  ownAttributes: PluginDeclaredAttributes,
   flag: AttributeFlagName,
 ): PlainObject {
   const json = tryParseJson(text || "{}");
   if (!isJsonObject(json))
-    throw new InvalidResponseError("contains attributes that are not encoded as a JSON object");
+    throw new InvalidPluginResponseError("contains attributes that are not encoded as a JSON object");
   return Object.fromEntries(
     Object.entries(json).map(([name, value]) => [
       name,
@@ -68,6 +70,6 @@ export function parseAttributes(
 /** Returns the string unchanged, or throws if it contains a NUL character, which shells cannot handle. */
 export function requireShellSafe(text: string): string {
   if (text.includes("\0"))
-    throw new InvalidResponseError("contains a NUL character in a string that is passed to the shell");
+    throw new InvalidPluginResponseError("contains a NUL character in a string that is passed to the shell");
   return text;
 }

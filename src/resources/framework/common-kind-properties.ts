@@ -7,7 +7,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
 import type { InstanceIdBuilder, Kind } from "./kind.ts";
-import type { PlanDisplay } from "./plan-display.ts";
+import type { UntypedPlanDisplayHooks } from "./plan-display.ts";
 import { reservedSettingNames } from "./settings.ts";
 import type {
   CommonDefinition,
@@ -23,8 +23,8 @@ import {
   type Displayed,
   type PartialValues,
   type SettingDeclarations,
-  SettingsConverter,
   type Stored,
+  TypedSettingsConverter,
 } from "./typed-settings.ts";
 
 /**
@@ -48,11 +48,11 @@ function checkDeclarations(kindName: string, settings: SettingDeclarations): voi
 }
 
 /** Converts the provider's untyped values into the typed request arguments that hooks receive. */
-export class HookRequestBuilder<S extends SettingDeclarations> {
-  readonly settings: SettingsConverter<S>;
+export class HookArgumentsBuilder<S extends SettingDeclarations> {
+  readonly settings: TypedSettingsConverter<S>;
 
   constructor(declarations: S) {
-    this.settings = new SettingsConverter(declarations);
+    this.settings = new TypedSettingsConverter(declarations);
   }
 
   isSet(object: PlainObject): (name: string) => boolean {
@@ -97,7 +97,7 @@ export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | un
 export const withoutUndefined = <S>(values: PartialValues<S>): PlainObject =>
   definedMembers<PlainObject>(values as PlainObject);
 
-type CommonKindProperties = Pick<
+type CommonResourceTypeFields = Pick<
   Kind,
   "name" | "example" | "check" | "localFiles" | "plan" | "changed" | "title" | "shown"
 >;
@@ -112,8 +112,8 @@ export function commonMembers<S extends SettingDeclarations>(
     readonly plan?: Pick<PlanHooks<S, never, never>, "modify" | "decide">;
     readonly display?: DisplayHooks<S>;
   },
-  requests: HookRequestBuilder<S>,
-): CommonKindProperties {
+  requests: HookArgumentsBuilder<S>,
+): CommonResourceTypeFields {
   const {
     name,
     example,
@@ -125,7 +125,7 @@ export function commonMembers<S extends SettingDeclarations>(
   // The cast is safe because the diff validates every name against the schema at run time. The type parameter only adds
   // the same check at compile time.
   const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
-  return definedMembers<CommonKindProperties>({
+  return definedMembers<CommonResourceTypeFields>({
     name,
     example,
     check: validate && ((config) => validate(requests.config(config)) ?? []),
@@ -142,13 +142,13 @@ export function commonMembers<S extends SettingDeclarations>(
 
 function displayMember<S extends SettingDeclarations>(
   { details, hidden, names, json, condition, drift, removal }: DisplayHooks<S>,
-  requests: HookRequestBuilder<S>,
-): PlanDisplay {
+  requests: HookArgumentsBuilder<S>,
+): UntypedPlanDisplayHooks {
   const displayed = (object: PlainObject): Displayed<S> =>
     Object.keys(object).length === 0 ? {} : requests.settings.typed(object);
-  return definedMembers<PlanDisplay>({
+  return definedMembers<UntypedPlanDisplayHooks>({
     hidden,
-    names: names as PlanDisplay["names"],
+    names: names as UntypedPlanDisplayHooks["names"],
     json,
     details: details && ((before, after) => details({ before: displayed(before), after: displayed(after) })),
     condition: condition && ((object) => condition({ settings: displayed(object) })),
@@ -167,7 +167,7 @@ export function buildIdentifier<S extends SettingDeclarations, F>(
   kindName: string,
   settings: S,
   { from, format, canonical, equivalent, alias, presumed }: IdHooks<S, F>,
-  requests: HookRequestBuilder<S>,
+  requests: HookArgumentsBuilder<S>,
 ): InstanceIdBuilder {
   for (const [name, { required, identity }] of Object.entries(settings)) {
     if (required && identity && !from.includes(name))

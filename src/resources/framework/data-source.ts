@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { definedMembers, HookRequestBuilder, withoutUndefined } from "./common-kind-properties.ts";
+import { definedMembers, HookArgumentsBuilder, withoutUndefined } from "./common-kind-properties.ts";
 import type { FactQuery } from "./fact-query.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";
@@ -72,7 +72,7 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
   definition: DataSourceDefinition<S, F, Q, N>,
 ): DataSource {
   const { name, description, example, settings, validate, query, run, result } = definition;
-  const requests = new HookRequestBuilder<S>(settings);
+  const requests = new HookArgumentsBuilder<S>(settings);
   const request = (config: PlainObject, facts: F): DataSourceHookRequest<S, F> => ({
     settings: requests.settings.typed(config),
     isSet: requests.isSet(config),

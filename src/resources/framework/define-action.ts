@@ -1,7 +1,7 @@
 /** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
 import type { PlainObject } from "../../values/plain-data.ts";
-import { commonMembers, definedMembers, HookRequestBuilder } from "./common-kind-properties.ts";
+import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-kind-properties.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { Operation } from "./operation.ts";
 import { buildHostResourceSchema } from "./settings.ts";
@@ -72,7 +72,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
 /** Defines a handler type, such as a service restart. Its resource type is named `conn3x_NAME_action`. */
 export function defineAction<S extends SettingDeclarations>(definition: ActionDefinition<S>): ActionKind {
   const { name, description, settings, id, plan, run, runInParts, restarts } = definition;
-  const requests = new HookRequestBuilder<S>(settings);
+  const requests = new HookArgumentsBuilder<S>(settings);
   const typed = (object: PlainObject): Settings<S> => requests.settings.typed(object);
   const { check } = plan;
   return definedMembers<ActionKind>({

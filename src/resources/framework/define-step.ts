@@ -12,18 +12,18 @@ import {
   buildIdentifier,
   commonMembers,
   definedMembers,
-  HookRequestBuilder,
+  HookArgumentsBuilder,
   KindDefinitionError,
   withoutUndefined,
 } from "./common-kind-properties.ts";
-import type { DifferenceHooks } from "./differences.ts";
+import type { DriftDescriptionHooks } from "./differences.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { StepKind } from "./kind.ts";
 import type { Refusal } from "./operation.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import { buildHostResourceSchema } from "./settings.ts";
-import type { BatchStep, PreparedBatchStep, StepBatching } from "./step-batch.ts";
+import type { BatchStep, PreparedBatchStep, UntypedStepBatchHooks } from "./step-batch.ts";
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
@@ -50,7 +50,7 @@ export function defineStep<
   A = never,
   N extends string = never,
 >(definition: StepDefinition<S, F, Q, A, N>): StepKind<unknown, Plain> {
-  const requests = new HookRequestBuilder<S>(definition.settings);
+  const requests = new HookArgumentsBuilder<S>(definition.settings);
   const type = `conn3x_${definition.name}`;
   const kind = definedMembers<StepKind<F, Q>>({
     role: "step",
@@ -82,7 +82,7 @@ export const reportReadFailure =
   ({ failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
     phase === "plan" && failure === notKnownYet ? [] : [readFailureRefusal(`The ${noun}`, failure)];
 
-type OptionalStepKindProperties<F, Q extends Plain> = {
+type OptionalStepTypeFields<F, Q extends Plain> = {
   readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined;
 };
 
@@ -115,8 +115,8 @@ const factsIfPresent = <F>(found: ReadResult<F>): F | undefined =>
 
 function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { name, settings, occupies }: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
-): OptionalStepKindProperties<F, Q> {
+  requests: HookArgumentsBuilder<S>,
+): OptionalStepTypeFields<F, Q> {
   const { id, lock, members, provides, removes, displaces, createsContainer } = occupies;
   const withDeclared = members?.withDeclared;
   return {
@@ -143,8 +143,8 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, import: importHooks }: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
-): OptionalStepKindProperties<F, Q> {
+  requests: HookArgumentsBuilder<S>,
+): OptionalStepTypeFields<F, Q> {
   const { query, followUp, exists, isPresent, values, exactNames, fingerprint, isUnconfirmed } = read;
   const readRequest = (facts: F, object: PlainObject) => ({
     settings: requests.stored(object),
@@ -179,9 +179,9 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function differenceHooks<S extends SettingDeclarations, F>(
   hooks: NonNullable<ReadHooks<S, F, Plain, never>["differences"]>,
-  requests: HookRequestBuilder<S>,
-): DifferenceHooks<F> {
-  const untyped: Record<string, DifferenceHooks<F>[string]> = {};
+  requests: HookArgumentsBuilder<S>,
+): DriftDescriptionHooks<F> {
+  const untyped: Record<string, DriftDescriptionHooks<F>[string]> = {};
   for (const name in hooks)
     untyped[name] = (expected, found, host) =>
       hooks[name]?.({
@@ -194,8 +194,8 @@ function differenceHooks<S extends SettingDeclarations, F>(
 
 function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { plan = {} }: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
-): OptionalStepKindProperties<F, Q> {
+  requests: HookArgumentsBuilder<S>,
+): OptionalStepTypeFields<F, Q> {
   const { localTree, needs, sideEffects, contents, predict } = plan;
   return {
     localTree: localTree && ((config) => localTree(requests.config(config))),
@@ -222,8 +222,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
  */
 function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   definition: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
-): OptionalStepKindProperties<F, Q> {
+  requests: HookArgumentsBuilder<S>,
+): OptionalStepTypeFields<F, Q> {
   const { name, read, preconditions, plan } = definition;
   const onFailure = read.onFailure ?? reportReadFailure(name.replaceAll("_", " "));
 
@@ -314,8 +314,8 @@ const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
 
 function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { removal = {} }: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
-): OptionalStepKindProperties<F, Q> {
+  requests: HookArgumentsBuilder<S>,
+): OptionalStepTypeFields<F, Q> {
   const { keepsByDefault, asSettings, checkLeftovers, dataLoss } = removal;
   const { onDelete, onApply } = dataLoss ?? {};
   return {
@@ -334,9 +334,9 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, execution = {} }: StepDefinition<S, F, Q, A>,
-  requests: HookRequestBuilder<S>,
+  requests: HookArgumentsBuilder<S>,
   type: string,
-): OptionalStepKindProperties<F, Q> {
+): OptionalStepTypeFields<F, Q> {
   const { batch, result, started, explainMismatch } = execution;
   const applied = (object: PlainObject, prior: PlainObject | undefined) => ({
     settings: requests.stored(object),
@@ -364,9 +364,9 @@ function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
 function batchMember<S extends SettingDeclarations, F>(
   { group, predict, merge }: BatchHooks<S, F>,
-  requests: HookRequestBuilder<S>,
+  requests: HookArgumentsBuilder<S>,
   type: string,
-): StepBatching<F> {
+): UntypedStepBatchHooks<F> {
   const typed = <T extends BatchStep<F>>(step: T): Omit<T, "desired"> & { desired: Stored<S> } => ({
     ...step,
     desired: requests.stored(step.desired),

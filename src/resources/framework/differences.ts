@@ -23,13 +23,13 @@ export interface Difference {
 }
 
 /** Drift descriptions, keyed by the attribute that they explain, such as `in_sync`. */
-export type Differences = Readonly<Record<string, readonly Difference[]>>;
+export type DriftDescriptionsByAttribute = Readonly<Record<string, readonly Difference[]>>;
 
 /**
  * Functions that describe drift in plain sentences, keyed by attribute name. This is the untyped form of
  * `read.differences`.
  */
-export type DifferenceHooks<F = unknown> = Readonly<
+export type DriftDescriptionHooks<F = unknown> = Readonly<
   Record<
     string,
     (
@@ -60,7 +60,7 @@ export function excerpt(text: string): string {
  * @returns undefined if the attribute's own values should be shown instead
  */
 export function describeDifferences(
-  hooks: DifferenceHooks | undefined,
+  hooks: DriftDescriptionHooks | undefined,
   name: string,
   { expected, found }: { readonly expected: PlainObject; readonly found: PlainObject },
   host?: { readonly facts: unknown },

@@ -90,7 +90,7 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
 export type SharedFactQuery<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
 
 /** A request to read one item, such as a path, through a shared query. */
-export interface SharedQueryLookup<F> {
+export interface SharedFactLookup<F> {
   readonly query: SharedFactQuery<F, Plain>;
   readonly subject: Plain;
 }
@@ -100,9 +100,9 @@ export interface SharedQueryLookup<F> {
  * file metadata.
  */
 export interface CompositeFactQuery<F> {
-  readonly lookups: readonly SharedQueryLookup<unknown>[];
+  readonly lookups: readonly SharedFactLookup<unknown>[];
   /** Combines the results into the object's facts. The callback returns the result for one of the {@link lookups}. */
-  readonly join: (getResult: <A>(lookup: SharedQueryLookup<A>) => ReadResult<A>) => ReadResult<F>;
+  readonly join: (getResult: <A>(lookup: SharedFactLookup<A>) => ReadResult<A>) => ReadResult<F>;
 }
 
 /**
@@ -125,7 +125,7 @@ export const isPlanRead = (purpose: ReadPurpose): boolean =>
  * An optional second query for one object, such as fetching a file's content after its hash has been read. Unlike the
  * first query, it may be expensive or run user-supplied code.
  */
-export interface FollowUpQuery<F> {
+export interface FollowUpFactQuery<F> {
   /** Returns the follow-up script or command to run, or undefined if the first query already returned enough data. */
   readonly buildProbe: (facts: F, object: PlainObject, purpose: ReadPurpose) => Probe | undefined;
   /**
@@ -172,8 +172,8 @@ export const emptyQuery: FactQuery<null, null, unknown> = {
 };
 
 /** Creates a request to read one item, such as a path, through a shared query. See {@link CompositeFactQuery.lookups}. */
-export const lookup = <F, S extends Plain>(query: SharedFactQuery<F, S>, subject: S): SharedQueryLookup<F> =>
-  ({ query, subject }) as unknown as SharedQueryLookup<F>;
+export const lookup = <F, S extends Plain>(query: SharedFactQuery<F, S>, subject: S): SharedFactLookup<F> =>
+  ({ query, subject }) as unknown as SharedFactLookup<F>;
 
 /**
  * Returns a {@link FactQuery.split} function for a resource type that needs only one shared query, such as the query

@@ -44,7 +44,7 @@ export type {
   IdHooks,
   IdRequest,
   ImportHooks,
-  MemberHooks,
+  ListItemTrackingHooks,
   ModifyRequest,
   ObjectRequest,
   OccupancyHooks,

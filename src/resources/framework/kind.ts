@@ -11,15 +11,15 @@ import type { ChangeContext, ChangeHookInput } from "../../revision/decide-insta
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import type { EntryTrackingHooks } from "../../values/schema/entry-tracking.ts";
+import type { ManagedEntryTrackingHooks } from "../../values/schema/entry-tracking.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
-import type { DifferenceHooks } from "./differences.ts";
-import type { FactQuery, FollowUpQuery, ReadResult } from "./fact-query.ts";
+import type { DriftDescriptionHooks } from "./differences.ts";
+import type { FactQuery, FollowUpFactQuery, ReadResult } from "./fact-query.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
-import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-import type { PlanDisplay } from "./plan-display.ts";
-import type { StepBatching } from "./step-batch.ts";
+import type { DataLossDeclaration, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
+import type { UntypedPlanDisplayHooks } from "./plan-display.ts";
+import type { UntypedStepBatchHooks } from "./step-batch.ts";
 
 /** Computes a resource's `id`, which identifies the managed object on the host and appears in messages. */
 export interface InstanceIdBuilder {
@@ -100,7 +100,7 @@ export interface DiskSpaceRequirement<F = unknown> {
 }
 
 /** The result of running a step's operations during an apply. */
-export interface OperationOutcome {
+export interface StepOperationsOutcome {
   /** Computed attributes that cannot be read back from the host, such as the output of a command. */
   readonly attributes: PlainObject;
   /** Whether the operations changed the host. If false, the step does not trigger its handlers. */
@@ -108,7 +108,7 @@ export interface OperationOutcome {
 }
 
 /** The properties that step and handler resource types have in common. */
-interface KindBase {
+interface ResourceTypeBase {
   /** The name of the block that selects this resource type inside a step or handler, such as `file`. */
   readonly name: string;
   /** The resource type, such as `conn3x_file`. */
@@ -126,7 +126,7 @@ interface KindBase {
    */
   readonly title?: (object: PlainObject) => string;
   /** Options that control how the resource is displayed in plan output. */
-  readonly shown?: PlanDisplay;
+  readonly shown?: UntypedPlanDisplayHooks;
   /** Performs validation that the schema cannot express. The configuration may still contain unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   /** The names of the settings whose values are paths of files on the controller. */
@@ -149,7 +149,7 @@ interface KindBase {
  * A resource type whose objects can be read back from a host, such as a file or a package. `F` is the type of the data
  * that is read, and `S` is the type of the lookup key, such as a path.
  */
-export interface StepKind<F, S extends Plain = string> extends KindBase {
+export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase {
   readonly role: "step";
   /**
    * The external program that implements this resource type, if it is a plug-in. The provider does not trust such a
@@ -157,14 +157,14 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    */
   readonly program?: string;
   readonly facts: FactQuery<F, S>;
-  readonly followUp?: FollowUpQuery<F>;
+  readonly followUp?: FollowUpFactQuery<F>;
   /**
    * Converts the data read from the host into refreshed setting values. If a value on the host is equivalent to the
    * stored value, the stored value is kept to avoid a spurious diff.
    */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
   /** Describes drift in plain sentences for attributes whose raw value, such as a hash, would not help the user. */
-  readonly differences?: DifferenceHooks<F>;
+  readonly differences?: DriftDescriptionHooks<F>;
   /**
    * Returns the exact values that the settings resolve to on the host, such as a package's full version. See
    * `AttributeOptions.fits`.
@@ -232,7 +232,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * Describes when a change destroys data, so that the plan can warn about it. Set it for resources such as databases
    * and volumes.
    */
-  readonly dataLoss?: DataLoss<F>;
+  readonly dataLoss?: DataLossDeclaration<F>;
   /**
    * Returns a content change for the plan to show as a diff, if the content is not stored in a setting. Returns
    * undefined if there is no change or it cannot be shown.
@@ -242,7 +242,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * Enables per-item tracking for a list resource, such as a list of SSH keys. Each item can then be adopted or moved
    * to another step individually.
    */
-  readonly members?: EntryTrackingHooks<F>;
+  readonly members?: ManagedEntryTrackingHooks<F>;
   /**
    * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
    * steps are then allowed to remove those objects as a side effect.
@@ -296,7 +296,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * Allows Conn3x's built-in engine to apply this step together with adjacent steps, which saves SSH round trips. If
    * unset, the step is applied on its own.
    */
-  readonly batch?: StepBatching<F>;
+  readonly batch?: UntypedStepBatchHooks<F>;
   /**
    * Returns the operations that bring the host to the desired state, or an empty list if it is up to date.
    *
@@ -327,7 +327,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     desired: PlainObject,
     responses: readonly CommandResponse[],
     prior?: PlainObject,
-  ) => OperationOutcome;
+  ) => StepOperationsOutcome;
   /**
    * Returns the service that this apply started, if any. A handler can skip restarting that service, because it has
    * just loaded its configuration.
@@ -413,7 +413,7 @@ export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
  * The resource type of a handler, such as a service restart. Creating an instance runs its operations, and there is
  * nothing to refresh (rules C9, C10).
  */
-export interface ActionKind extends KindBase {
+export interface ActionKind extends ResourceTypeBase {
   readonly role: "action";
   /**
    * Returns the service that the handler restarts or reloads, so that redundant restarts can be skipped. It is defined

@@ -13,7 +13,7 @@ export type Operation =
   | CommandOperation
   | WaitOperation
   | UnconfirmedChangeOperation
-  | RenewLoginsOperation
+  | ReconnectSshOperation
   | Refusal;
 
 /** The exit status and output of a script or command. */
@@ -160,7 +160,7 @@ export interface UnconfirmedChangeOperation {
  * Reconnects the SSH sessions to the host, so that a change such as a new group membership takes effect. If the new
  * login fails, the old connection is kept and a warning is reported.
  */
-export interface RenewLoginsOperation {
+export interface ReconnectSshOperation {
   readonly do: "renew_logins";
   /**
    * If set, only the sessions that log in as this user or switch to it with sudo are reconnected. Otherwise, all
@@ -225,7 +225,7 @@ export type Probe =
       readonly written?: string;
     };
 
-type ScriptOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
+type ScriptOperationOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
 
 /**
  * Returns an operation for a script that finishes quickly. It reuses the shell that is already open on the host instead
@@ -234,7 +234,7 @@ type ScriptOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
 export const quickScript = (
   purpose: string,
   script: Script,
-  extras: ScriptOptions = {},
+  extras: ScriptOperationOptions = {},
 ): ScriptOperation => ({
   do: "script",
   purpose,
@@ -247,7 +247,11 @@ export const quickScript = (
  * Returns an operation that runs a script on a dedicated SSH channel. Use it if the script may be slow or leave a
  * process running.
  */
-export const slowScript = (purpose: string, script: Script, extras: ScriptOptions = {}): ScriptOperation => ({
+export const slowScript = (
+  purpose: string,
+  script: Script,
+  extras: ScriptOperationOptions = {},
+): ScriptOperation => ({
   ...quickScript(purpose, script, extras),
   dedicatedChannel: true,
 });

@@ -22,7 +22,7 @@ export interface SideEffects {
  *
  * @template F the data that is read from the host for the resource
  */
-export interface DataLoss<F> {
+export interface DataLossDeclaration<F> {
   /**
    * The location of the data, which completes the phrase "all data in", such as `the database`. It must not contain a
    * setting's value.

@@ -5,7 +5,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 export type PlanDetail = readonly [sign: "+" | "-" | "~", text: string];
 
 /** The hooks that customise how a resource type is displayed in a plan. This is the untyped form of `DisplayHooks`. */
-export interface PlanDisplay {
+export interface UntypedPlanDisplayHooks {
   /**
    * Returns extra lines of plan output for changes that are not visible in the settings, such as the files in a copied
    * directory. Sensitive and unknown attributes are passed as placeholder strings.

@@ -7,7 +7,7 @@ import type { ModifyRequest } from "./step-definition.ts";
 import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
 
 /** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */
-export interface RunCondition<S> {
+export interface StepRerunCondition<S> {
   /** Returns true if the step is new, or if a setting that affects the host has changed since the last apply. */
   readonly hasToRun: (request: {
     readonly desired: Desired<S> | Planned<S>;
@@ -28,7 +28,7 @@ export interface RunCondition<S> {
 export function runsWhenChanged<S extends SettingDeclarations>(
   settings: S,
   results: readonly SettingName<NoInfer<S>>[],
-): RunCondition<S> {
+): StepRerunCondition<S> {
   const decisive: readonly SettingName<S>[] = Object.entries(settings)
     .filter(([, attribute]) => isConfigurable(attribute) && attribute.hostEffect !== false)
     .map(([name]) => name);

@@ -11,7 +11,7 @@ import type { Operation } from "./operation.ts";
  * The hooks that a resource type provides so that consecutive steps can be applied as one batch. This is the untyped
  * form of `BatchHooks`.
  */
-export interface StepBatching<F> {
+export interface UntypedStepBatchHooks<F> {
   /**
    * Returns the step's batch group, such as `files` or `packages`. Adjacent steps in the same group are applied
    * together. Returns undefined if the step cannot be batched.

@@ -29,8 +29,8 @@ import type {
   Displayed,
   PartialValues,
   Planned,
-  ReferableSettingName,
   SettingName,
+  SettingOrDriftBlockName,
   Settings,
   Stored,
   WithValidReferences,
@@ -89,14 +89,14 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
  * the returned names as `N`, and this type rejects those that are not settings.
  */
 export type ReturnedValues<S, N extends string> = PartialValues<S> & {
-  readonly [K in N]?: K extends keyof S ? unknown : NotASetting<K>;
+  readonly [K in N]?: K extends keyof S ? unknown : UnknownSettingNameMarker<K>;
 };
 
 /**
  * A marker type that cannot be satisfied. It exists so that the TypeScript error shows the name of the misspelled
  * setting.
  */
-interface NotASetting<Name> {
+interface UnknownSettingNameMarker<Name> {
   readonly "~name": Name;
 }
 
@@ -185,7 +185,7 @@ export interface OccupancyHooks<S, F> {
    * The managed paths that are derived from settings rather than configured directly. Declaring them protects them from
    * a directory `purge` and enables conflict detection.
    */
-  readonly paths?: readonly DerivedPath<ReferableSettingName<S>>[];
+  readonly paths?: readonly DerivedPath<SettingOrDriftBlockName<S>>[];
   /**
    * Returns a lock key, such as the path of the edited file. Steps with the same key on the same host are never applied
    * concurrently.
@@ -195,7 +195,7 @@ export interface OccupancyHooks<S, F> {
    * Enables per-item tracking for a list resource, such as a list of SSH keys. Define it if items can already exist on
    * the host or can move to another step.
    */
-  readonly members?: MemberHooks<S, F>;
+  readonly members?: ListItemTrackingHooks<S, F>;
   /**
    * Returns the names that the step creates on the host, such as a user name, so that plan-time checks of later steps
    * do not report them as missing.
@@ -231,7 +231,7 @@ export interface OccupancyHooks<S, F> {
  * Item names are stored in the state. They must be unique per resource type and host, and derived from the ID's
  * settings.
  */
-export interface MemberHooks<S, F> {
+export interface ListItemTrackingHooks<S, F> {
   /** Returns the list items, such as SSH keys, that the step declares. */
   readonly declared: (request: ObjectRequest<S>) => readonly string[];
   /**
@@ -271,7 +271,7 @@ export interface ReadRequest<S, F> extends IsSetAccessor<S>, IsIgnoredAccessor<S
 }
 
 /** The input of a hook in {@link ReadHooks.differences}. */
-export interface DifferenceRequest<S, F> {
+export interface DriftDescriptionRequest<S, F> {
   readonly expected: Displayed<S>;
   readonly found: Displayed<S>;
   /**
@@ -352,7 +352,7 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    */
   readonly differences?: {
     readonly [K in keyof S]?: (
-      request: DifferenceRequest<S, NoInfer<F>>,
+      request: DriftDescriptionRequest<S, NoInfer<F>>,
     ) => readonly Difference[] | undefined;
   };
   /**

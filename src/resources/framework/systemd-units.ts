@@ -38,7 +38,7 @@ const unitFile = new RegExp(
 const getUnitName = (path: string): string | undefined => unitFile.exec(path)?.[1];
 
 /** A running systemd unit that would be left without a unit file if the queried file were deleted. */
-interface RunningUnit {
+interface OrphanedRunningUnit {
   /** The unit's primary name, followed by all of its names including aliases. */
   readonly names: readonly string[];
 }
@@ -47,7 +47,7 @@ interface RunningUnit {
  * Finds the running units that were loaded from the given unit files, with a single `systemctl` call. A unit is omitted
  * if systemd could fall back to a file with the same name in another directory.
  */
-const runningUnitsQuery: FactQuery<readonly RunningUnit[]> = {
+const runningUnitsQuery: FactQuery<readonly OrphanedRunningUnit[]> = {
   subject: ({ path }) => String(path),
   buildScript: (paths) => script`if [ -d /run/systemd/system ]; then
 for f in ${paths}; do

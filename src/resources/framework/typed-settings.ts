@@ -34,7 +34,7 @@ export type Ignored = typeof ignored;
 
 type AttributeValueType<A> = A extends Attribute<infer T> ? T : never;
 
-type RequiredIdentityFlags = { readonly required: true; readonly identity: true };
+type RequiredIdentityAttributeFlags = { readonly required: true; readonly identity: true };
 
 type HasDefault<A> = A extends { readonly computed: true }
   ? false
@@ -50,9 +50,9 @@ type ConfiguredValue<A> =
 
 type StoredValue<A> =
   | AttributeValueType<A>
-  | (A extends RequiredIdentityFlags ? never : NullUnlessDefault<A>);
+  | (A extends RequiredIdentityAttributeFlags ? never : NullUnlessDefault<A>);
 
-type IgnoredValue<A> = A extends { readonly identity: true } | { readonly inheritsHostValue: true }
+type IgnoredDriftMarker<A> = A extends { readonly identity: true } | { readonly inheritsHostValue: true }
   ? never
   : A extends { readonly observed: true }
     ? null extends ConfiguredValue<A>
@@ -67,7 +67,7 @@ export type Config<S> = { readonly [K in keyof S]: MaybeUnknown<ConfiguredValue<
 export type Settings<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> };
 
 /** The settings that describe the desired state of the host during an apply. */
-export type Desired<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> | IgnoredValue<S[K]> };
+export type Desired<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> | IgnoredDriftMarker<S[K]> };
 
 /**
  * A resource's settings as recorded in the state. Unless it identifies the resource, even a required setting can be
@@ -80,7 +80,7 @@ export type Stored<S> = { readonly [K in keyof S]: StoredValue<S[K]> };
  * always known. All other values may be unknown.
  */
 export type Planned<S> = {
-  readonly [K in keyof S]: S[K] extends RequiredIdentityFlags
+  readonly [K in keyof S]: S[K] extends RequiredIdentityAttributeFlags
     ? AttributeValueType<S[K]>
     : MaybeUnknown<StoredValue<S[K]>>;
 };
@@ -98,12 +98,12 @@ export type PartialValues<S> = { readonly [K in keyof S]?: AttributeValueType<S[
 export type SettingName<S> = keyof S & string;
 
 /** A name that a schema option such as `follows` can refer to: either a setting or the `drift` block. */
-export type ReferableSettingName<S> = SettingName<S> | "drift";
+export type SettingOrDriftBlockName<S> = SettingName<S> | "drift";
 
 /**
  * Checks at compile time that schema options such as `follows` and `occupies` refer only to settings that exist in `S`.
  */
-export type WithValidReferences<S> = { readonly [K in keyof S]: References<ReferableSettingName<S>> };
+export type WithValidReferences<S> = { readonly [K in keyof S]: References<SettingOrDriftBlockName<S>> };
 
 type WhollyKnown<T> = WithoutUnknowns<Exclude<T, Ignored | null | undefined>>;
 
@@ -114,7 +114,7 @@ export function definiteValue<T extends Plain | Ignored | undefined>(value: T): 
 }
 
 /** Converts between the provider's untyped values and the typed settings that hooks receive. */
-export class SettingsConverter<S> {
+export class TypedSettingsConverter<S> {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
   readonly #defaults = new Map<string, Plain>();
 

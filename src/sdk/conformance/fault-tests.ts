@@ -5,25 +5,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { methodName } from "../../plugins/program/grpc-method-call.ts";
-import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
+import type { PluginLaunchOptions } from "../../plugins/program/launch-options.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { startBlockingPlugin } from "../../plugins/program/synchronous-plugin-client.ts";
 import { service } from "../../plugins/resource/grpc-service.ts";
 import { isNull } from "../../values/value.ts";
 import type { ContractTestFixture } from "../testing/fixture.ts";
 import type { StoredInstance } from "../testing/harness.ts";
-import type { PluginUnderTest, RecordedCall } from "./plugin-under-test.ts";
+import type { PluginUnderTest, RecordedGrpcCall } from "./plugin-under-test.ts";
 import { expect, test } from "./runner.ts";
 
 const garbage = Buffer.from("ffffffff0a000d0affffffffffffff", "hex");
 const empty = Buffer.alloc(0);
 
-const oneOfEachMethod = (calls: readonly RecordedCall[]) => [
+const oneOfEachMethod = (calls: readonly RecordedGrpcCall[]) => [
   ...new Map(calls.map((call) => [call.path, call])).values(),
 ];
 
 export function defineMessageTests(subject: PluginUnderTest): void {
-  const expectSameResponse = ({ path, request, response }: RecordedCall) =>
+  const expectSameResponse = ({ path, request, response }: RecordedGrpcCall) =>
     expect(Buffer.from(subject.plugin.send(path, request)).toString("latin1"), methodName(path)).toBe(
       Buffer.from(response).toString("latin1"),
     );
@@ -113,7 +113,7 @@ async function runLifecycle(
  * Defines a test that checks whether the plug-in still responds after a long idle period, as when a user reviews a
  * plan. To save time, the plug-in process starts now and idles while the other tests run.
  */
-export async function defineIdleTest(launch: LaunchOptions, seconds: number): Promise<void> {
+export async function defineIdleTest(launch: PluginLaunchOptions, seconds: number): Promise<void> {
   const idle = await startBlockingPlugin(launch);
   const schema = idle.send(service.getSchema.path, empty);
   const end = Date.now() + seconds * 1000;

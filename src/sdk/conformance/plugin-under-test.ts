@@ -1,13 +1,13 @@
 /** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
 
 import type { GrpcRequestSender } from "../../plugins/program/grpc-method-call.ts";
-import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
+import type { PluginLaunchOptions } from "../../plugins/program/launch-options.ts";
 import {
   type SynchronousPluginClient,
   startBlockingPlugin,
 } from "../../plugins/program/synchronous-plugin-client.ts";
 
-export interface RecordedCall {
+export interface RecordedGrpcCall {
   readonly path: string;
   readonly request: Uint8Array;
   readonly response: Uint8Array;
@@ -15,12 +15,12 @@ export interface RecordedCall {
 
 export class PluginUnderTest {
   /** The successful calls that were made through {@link send}, in order. */
-  readonly calls: RecordedCall[] = [];
+  readonly calls: RecordedGrpcCall[] = [];
   /** If set, the plug-in is killed the next time the gRPC method with this path is called, to simulate a crash. */
   killOnMethod: string | undefined;
 
   constructor(
-    readonly launch: LaunchOptions,
+    readonly launch: PluginLaunchOptions,
     public plugin: SynchronousPluginClient,
   ) {}
 

@@ -2,7 +2,7 @@
 import { Construct, type IConstruct } from "constructs";
 import { getTarget, SynthesisError } from "./synthesis-target.ts";
 
-export interface BlockConstructProps {
+export interface ConfigBlockConstructProps {
   /**
    * The block's name in the configuration and the state. Defaults to the IDs in the construct's path, relative to its
    * `Circuit`, app or stack and joined with underscores. Set it explicitly to keep the name stable when you move the
@@ -12,7 +12,7 @@ export interface BlockConstructProps {
 }
 
 /** The options shared by the `Circuit`, `Step`, `Handler` and `Module` constructs. */
-export interface CommonConstructOptions extends BlockConstructProps {
+export interface CommonCircuitBlockOptions extends ConfigBlockConstructProps {
   /**
    * The policy checks to suppress for this construct. Each key is an analyzer rule and each value is a justification,
    * as in `{ "security/world-writable": "…" }`.
@@ -22,7 +22,7 @@ export interface CommonConstructOptions extends BlockConstructProps {
 
 let creationCounter = 0;
 
-export abstract class BlockConstruct extends Construct {
+export abstract class ConfigBlockConstruct extends Construct {
   readonly name: string;
   /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
   readonly #position = creationCounter++;
@@ -46,10 +46,13 @@ export abstract class BlockConstruct extends Construct {
   /**
    * Returns the block constructs that belong to an app, stack or `Circuit`, in the order in which they were created.
    */
-  static ownedBy(owner: IConstruct): readonly BlockConstruct[] {
+  static ownedBy(owner: IConstruct): readonly ConfigBlockConstruct[] {
     return owner.node
       .findAll()
-      .filter((found): found is BlockConstruct => found instanceof BlockConstruct && found.owner === owner)
+      .filter(
+        (found): found is ConfigBlockConstruct =>
+          found instanceof ConfigBlockConstruct && found.owner === owner,
+      )
       .sort((a, b) => a.#position - b.#position);
   }
 
@@ -81,4 +84,4 @@ export abstract class BlockConstruct extends Construct {
 }
 
 /** An entry in `depends_on`: a Conn3x construct, a CDK resource or module, or an address such as `aws_instance.web`. */
-export type Dependency = BlockConstruct | { readonly fqn: string } | string;
+export type Dependency = ConfigBlockConstruct | { readonly fqn: string } | string;

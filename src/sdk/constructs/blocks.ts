@@ -3,11 +3,11 @@
  * CDK Terrain.
  */
 import type { Construct, IConstruct } from "constructs";
-import { BlockConstruct, type BlockConstructProps } from "./block-construct.ts";
+import { ConfigBlockConstruct, type ConfigBlockConstructProps } from "./block-construct.ts";
 import { reference } from "./expression.ts";
 import type { Condition } from "./step-handler-module.ts";
 
-export interface BlockProps extends BlockConstructProps {
+export interface BlockProps extends ConfigBlockConstructProps {
   /** The block type, such as `resource` or `terraform`. */
   readonly type: string;
   /**
@@ -26,7 +26,7 @@ const unlabelled = ["terraform", "locals", "moved", "removed", "import"];
  * @example
  * new Block(app, "state", { type: "terraform", body: { backend: { pg: { schema_name: "web" } } } });
  */
-export class Block<T = unknown> extends BlockConstruct {
+export class Block<T = unknown> extends ConfigBlockConstruct {
   readonly #props: BlockProps;
   /**
    * A reference to the block, which evaluates to a variable's value or to the attributes of a resource, data source or

@@ -13,11 +13,11 @@ import { expr } from "./expression.ts";
 import type { Inputs } from "./input-types.ts";
 import type { Ssh } from "./kinds.generated.ts";
 import { hasPlaceholder } from "./placeholder.ts";
-import { addTarget, SynthesisError, type TokenAdapter } from "./synthesis-target.ts";
+import { addTarget, type CdkTokenAdapter, SynthesisError } from "./synthesis-target.ts";
 import { synthesize } from "./synthesize.ts";
 import { writeAndCompile } from "./write-synthesized-files.ts";
 
-type Cdk = typeof import("cdktn");
+type CdkLibrary = typeof import("cdktn");
 
 export interface Conn3xProviderProps {
   /** The default SSH connection settings for all hosts in the stack. */
@@ -57,7 +57,7 @@ export class Conn3xProvider extends Construct {
  * Loads the CDK library that created a construct's stack. The library is identified by the package name that jsii
  * attaches to each class.
  */
-function loadCdk(construct: Construct): Cdk {
+function loadCdk(construct: Construct): CdkLibrary {
   for (const scope of construct.node.scopes) {
     for (let type = scope.constructor; type !== null; type = Object.getPrototypeOf(type)) {
       const name = /^(cdktn|cdktf)\.TerraformStack$/.exec(
@@ -72,7 +72,7 @@ function loadCdk(construct: Construct): Cdk {
   );
 }
 
-function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
+function extendSynthesis(cdk: CdkLibrary, stack: TerraformStack): void {
   let { outdir } = cdk.App.of(stack);
   addTarget({
     root: stack,
@@ -94,7 +94,11 @@ function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
   };
 }
 
-function createTokenAdapter({ Tokenization, DefaultTokenResolver, StringConcat }: Cdk): TokenAdapter {
+function createTokenAdapter({
+  Tokenization,
+  DefaultTokenResolver,
+  StringConcat,
+}: CdkLibrary): CdkTokenAdapter {
   const resolver = new DefaultTokenResolver(new StringConcat());
   return {
     isToken(value) {

@@ -3,7 +3,7 @@
  * its steps can refer to.
  */
 import type { Construct } from "constructs";
-import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./block-construct.ts";
+import { type CommonCircuitBlockOptions, ConfigBlockConstruct, type Dependency } from "./block-construct.ts";
 import { expr } from "./expression.ts";
 import type { Input, Inputs } from "./input-types.ts";
 import type { Definition } from "./kind.ts";
@@ -18,9 +18,9 @@ import {
 } from "./step-handler-module.ts";
 
 /** A number of hosts, given as a count or as a percentage. */
-type HostCount = number | `${number}%`;
+type HostCountOrPercentage = number | `${number}%`;
 
-export interface CircuitProps extends CommonConstructOptions {
+export interface CircuitProps extends CommonCircuitBlockOptions {
   /**
    * The hosts to run the steps on, keyed by name. An address may come from a resource that the same plan creates. Omit
    * this option to define a reusable module, similar to an Ansible role.
@@ -35,8 +35,8 @@ export interface CircuitProps extends CommonConstructOptions {
    * before the next one starts. `pause` is the time to wait between batches, such as `"30s"`.
    */
   rollout?: Inputs<{
-    batch?: HostCount | readonly HostCount[];
-    max_failures?: HostCount;
+    batch?: HostCountOrPercentage | readonly HostCountOrPercentage[];
+    max_failures?: HostCountOrPercentage;
     pause?: string;
     first?: readonly string[];
   }>;
@@ -58,7 +58,7 @@ export interface CircuitProps extends CommonConstructOptions {
    * The history of renamed steps, handlers, modules and hosts, oldest first. Each entry works like a `moved` block, for
    * example `{ from: "step.old", to: "step.new" }`.
    */
-  moved?: readonly { from: string; to: string | BlockConstruct }[];
+  moved?: readonly { from: string; to: string | ConfigBlockConstruct }[];
 }
 
 /**
@@ -70,7 +70,7 @@ export interface CircuitProps extends CommonConstructOptions {
  * const reload = web.handler("reload", serviceAction({ name: "nginx", action: "reload" }));
  * web.step("config", file({ path: "/etc/nginx/nginx.conf", content }), { notify: [reload] });
  */
-export class Circuit extends BlockConstruct {
+export class Circuit extends ConfigBlockConstruct {
   /** The options that were passed to the constructor. CDK aspects may modify them before synthesis. */
   readonly options: Omit<CircuitProps, "name">;
 

@@ -22,9 +22,11 @@ export interface UntypedExpression extends Expression<never> {
 }
 
 /** An expression whose attributes and elements can be accessed as further expressions, as in `host.facts.os.family`. */
-export type Reference<T> = unknown extends T ? UntypedExpression : Expression<T> & NestedReferences<T>;
+export type Reference<T> = unknown extends T
+  ? UntypedExpression
+  : Expression<T> & NestedAttributeReferences<T>;
 
-type NestedReferences<T> = [T] extends [readonly (infer Element)[]]
+type NestedAttributeReferences<T> = [T] extends [readonly (infer Element)[]]
   ? { readonly [index: number]: Reference<Element> }
   : [T] extends [object]
     ? { readonly [Name in keyof T]-?: Reference<Required<T>[Name]> }
@@ -34,7 +36,7 @@ type NestedReferences<T> = [T] extends [readonly (infer Element)[]]
  * The `IResolvable` token interface of CDK Terrain and CDKTF. String, number and list tokens need no declaration here,
  * because the CDK types them as plain strings, numbers and arrays.
  */
-interface Resolvable {
+interface CdkResolvableToken {
   readonly creationStack: string[];
   resolve(context: never): unknown;
 }
@@ -42,7 +44,7 @@ interface Resolvable {
 /** A value of type `T` that can be a literal, an expression, or a collection that mixes both. */
 export type Input<T> = unknown extends T
   ? unknown
-  : LiteralInput<T> | Expression<T extends string ? string : Exclude<T, undefined>> | Resolvable;
+  : LiteralInput<T> | Expression<T extends string ? string : Exclude<T, undefined>> | CdkResolvableToken;
 
 type LiteralInput<T> = T extends readonly (infer Element)[]
   ? readonly Input<Element>[]

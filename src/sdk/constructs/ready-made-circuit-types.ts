@@ -8,12 +8,12 @@ import type { Inputs } from "./input-types.ts";
 type ReadyMadeCircuitSource = keyof ReadyMadeCircuits;
 
 /** The `variables` option of a module call, which is optional if every variable has a default. */
-type VariablesOption<Variables> = object extends Variables
+type ModuleVariablesOption<Variables> = object extends Variables
   ? { variables?: Inputs<Variables> }
   : { variables: Inputs<Variables> };
 
 export type ModuleVariables<Source extends string> = Source extends ReadyMadeCircuitSource
-  ? VariablesOption<ReadyMadeCircuits[Source]["variables"]>
+  ? ModuleVariablesOption<ReadyMadeCircuits[Source]["variables"]>
   : {
       /**
        * The values of the module's input variables. Synthesis checks the names, and `conn3x validate` checks the

@@ -5,7 +5,7 @@
 import { isAbsolute, resolve } from "node:path";
 import type { Construct, IConstruct } from "constructs";
 import { resourceName } from "../../compiler/index.ts";
-import { BlockConstruct, type CommonConstructOptions, type Dependency } from "./block-construct.ts";
+import { type CommonCircuitBlockOptions, ConfigBlockConstruct, type Dependency } from "./block-construct.ts";
 import { expr, reference } from "./expression.ts";
 import type { Expression, Input, Inputs, Reference } from "./input-types.ts";
 import type { Definition, Kind } from "./kind.ts";
@@ -13,12 +13,12 @@ import type { CommonAttributes, Drift, Ssh } from "./kinds.generated.ts";
 import type { CheckedModuleSource, ModuleOutputs, ModuleVariables } from "./ready-made-circuit-types.ts";
 import { pathFromTarget, SynthesisError } from "./synthesis-target.ts";
 
-export interface HandlerOptions extends CommonConstructOptions {
+export interface HandlerOptions extends CommonCircuitBlockOptions {
   /** SSH connection settings for this step or handler. They override the defaults in the enclosing `circuit` block. */
   ssh?: Input<Ssh>;
 }
 
-interface StepAndModuleOptions extends CommonConstructOptions {
+interface StepAndModuleOptions extends CommonCircuitBlockOptions {
   /**
    * A map or an array of strings. One instance is created per entry on each host, and `each` refers to the current
    * entry.
@@ -29,14 +29,14 @@ interface StepAndModuleOptions extends CommonConstructOptions {
   /** Whether to run on a single host instead of on every host, like Ansible's `run_once`. */
   run_once?: boolean;
   /** The handlers to notify. They run on each host where this step or module made a change. */
-  notify?: readonly AnyHandler[];
+  notify?: readonly HandlerConstruct[];
   /** Additional dependencies. A handler in this list runs immediately before this step or module. */
   depends_on?: readonly Dependency[];
   /** The tags that `-tags` and `-skip-tags` match against. */
   tags?: readonly string[];
 }
 
-type AnyHandler = BlockConstruct & { readonly role: "handler" };
+type HandlerConstruct = ConfigBlockConstruct & { readonly role: "handler" };
 
 /** A custom condition for a variable validation, precondition or postcondition. */
 export interface Condition {
@@ -92,14 +92,16 @@ interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions 
   circuit?: string;
 }
 
-abstract class CircuitChildConstruct<Options extends CommonConstructOptions> extends BlockConstruct {
-  declare readonly owner: BlockConstruct;
+abstract class StepHandlerOrModuleConstruct<
+  Options extends CommonCircuitBlockOptions,
+> extends ConfigBlockConstruct {
+  declare readonly owner: ConfigBlockConstruct;
   /** The options of this step, handler or module call. CDK aspects may modify them before synthesis. */
   readonly options: Omit<Options, "name">;
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
     const circuit = scope.node.scopes.findLast(
-      (one) => one instanceof BlockConstruct && one.blockType === "circuit",
+      (one) => one instanceof ConfigBlockConstruct && one.blockType === "circuit",
     );
     if (circuit === undefined)
       throw new SynthesisError(
@@ -129,7 +131,7 @@ abstract class CircuitChildConstruct<Options extends CommonConstructOptions> ext
 export class Step<
   Settings = Record<string, unknown>,
   Attributes = unknown,
-> extends CircuitChildConstruct<StepOptions> {
+> extends StepHandlerOrModuleConstruct<StepOptions> {
   readonly kind: string;
   /** The step's settings, such as `path` for a file. CDK aspects may modify them before synthesis. */
   readonly settings: Inputs<Settings>;
@@ -204,7 +206,7 @@ export class Step<
 export class Handler<
   Settings = Record<string, unknown>,
   Attributes = unknown,
-> extends CircuitChildConstruct<HandlerOptions> {
+> extends StepHandlerOrModuleConstruct<HandlerOptions> {
   readonly role = "handler";
   readonly kind: string;
   /** The handler's settings, such as the name of a service. CDK aspects may modify them before synthesis. */
@@ -242,7 +244,7 @@ export class Handler<
 export class Module<
   Outputs = unknown,
   Source extends string = string,
-> extends CircuitChildConstruct<ModuleOptions> {
+> extends StepHandlerOrModuleConstruct<ModuleOptions> {
   /** A reference to the module's outputs. */
   readonly outputs = reference<ModuleOutputs<Source, Outputs>>((scope) => this.addressFrom(scope));
   protected readonly compiledType = "module";
@@ -264,7 +266,7 @@ export class Module<
   }
 }
 
-function sequenceBody(member: BlockConstruct, options: StepAndModuleOptions): object {
+function sequenceBody(member: ConfigBlockConstruct, options: StepAndModuleOptions): object {
   const foreign = options.notify?.find(({ owner }) => owner !== member.owner);
   if (foreign !== undefined)
     throw new SynthesisError(

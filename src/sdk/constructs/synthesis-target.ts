@@ -3,7 +3,7 @@ import { relative, sep } from "node:path";
 import type { IConstruct } from "constructs";
 
 /** An adapter that detects and resolves CDK tokens, which are placeholders for values that are computed later. */
-export interface TokenAdapter {
+export interface CdkTokenAdapter {
   isToken(value: unknown): boolean;
   /** Resolves a token to the JSON that the CDK would write to `cdk.tf.json`, in which every string is a template. */
   resolve(token: unknown, scope: IConstruct): unknown;
@@ -12,7 +12,7 @@ export interface TokenAdapter {
 export interface SynthesisTarget {
   readonly root: IConstruct;
   directory(): string;
-  readonly tokens?: TokenAdapter;
+  readonly tokens?: CdkTokenAdapter;
 }
 
 /** An error in the definition of a construct. The message starts with the construct's path. */

@@ -5,7 +5,7 @@
 import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { BlockConstruct } from "./block-construct.ts";
+import { ConfigBlockConstruct } from "./block-construct.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
 import { SynthesisError } from "./synthesis-target.ts";
 import { toHclTree } from "./to-hcl-expression.ts";
@@ -21,7 +21,7 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
   // Ordinary OpenTofu blocks go into a separate file that bypasses the Conn3x compiler. Without the schemas of other
   // providers, the compiler could not distinguish their nested blocks from attributes.
   const others = new BlockTree();
-  for (const element of BlockConstruct.ownedBy(root)) {
+  for (const element of ConfigBlockConstruct.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];
     if (element.blockType === "circuit") circuits.add(path, circuitJson(element));
     else if (element.blockType === "analyzer") circuits.add(path, elementJson(element));
@@ -34,28 +34,30 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
  * Converts a `circuit` block to JSON. The body is written as an array to preserve the order of its steps and module
  * calls (HCL JSON Syntax Specification, "Structural Elements").
  */
-function circuitJson(circuit: BlockConstruct): Json<number> {
-  const members = BlockConstruct.ownedBy(circuit).map((member) => ({
+function circuitJson(circuit: ConfigBlockConstruct): Json<number> {
+  const members = ConfigBlockConstruct.ownedBy(circuit).map((member) => ({
     [member.blockType]: { [member.name]: elementJson(member) },
   }));
   return [[elementJson(circuit), ...members]];
 }
 
-const elementJson = (element: BlockConstruct): Json<number> =>
+const elementJson = (element: ConfigBlockConstruct): Json<number> =>
   bodyJson(element.blockType, element.toBody(), element);
 
-function bodyJson(type: string, body: object, scope: BlockConstruct): Json<number> {
+function bodyJson(type: string, body: object, scope: ConfigBlockConstruct): Json<number> {
   if (Array.isArray(body)) return body.map((one) => bodyJson(type, one, scope));
   const entries = Object.entries(body).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries.map(([name, value]) => [name, memberJson(type, name, value, scope)]));
 }
 
-function memberJson(type: string, name: string, value: unknown, scope: BlockConstruct): Json<number> {
+function memberJson(type: string, name: string, value: unknown, scope: ConfigBlockConstruct): Json<number> {
   const isBlockOfReferences =
     name === "moved" ? type === "circuit" : name === "lifecycle" && type !== "locals";
   if (isBlockOfReferences) return bodyJson(name, Object(value), scope);
   switch (
-    name === "notify" && scope.owner instanceof BlockConstruct ? "reference" : getAttributeForm(type, name)
+    name === "notify" && scope.owner instanceof ConfigBlockConstruct
+      ? "reference"
+      : getAttributeForm(type, name)
   ) {
     case "reference":
       return addressJson(value, scope);
@@ -68,7 +70,7 @@ function memberJson(type: string, name: string, value: unknown, scope: BlockCons
 
 function addressJson(value: unknown, scope: IConstruct): Json<number> {
   if (Array.isArray(value)) return value.map((one) => addressJson(one, scope));
-  if (value instanceof BlockConstruct) return value.addressFrom(scope);
+  if (value instanceof ConfigBlockConstruct) return value.addressFrom(scope);
   const object = Object(value);
   return referenceToJson(toHclTree(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
 }

@@ -63,7 +63,7 @@ export function normalizeSettings({ blocks }: BlockSchema, settings: PlainObject
 }
 
 /** The provider under test, which is called either in-process or over gRPC. */
-export interface ContractProvider
+export interface ProviderUnderTest
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
   /**
@@ -85,7 +85,7 @@ export interface ContractProvider
 
 export type StateUpgradeResult = ReturnType<Provider["upgradeState"]>;
 
-export const toContractProvider = (provider: Provider): ContractProvider => ({
+export const toContractProvider = (provider: Provider): ProviderUnderTest => ({
   ...provider,
   validate: async (type, config) => provider.validateResourceConfig(type, config),
   upgrade: async (type, json) =>
@@ -93,13 +93,13 @@ export const toContractProvider = (provider: Provider): ContractProvider => ({
   givesReasons: true,
 });
 
-type ProviderUnderSimulation = Pick<
-  ContractProvider,
+type ProviderLifecycleMethods = Pick<
+  ProviderUnderTest,
   "schema" | "readResource" | "planResource" | "applyResource"
 > &
-  Partial<Pick<ContractProvider, "validate" | "upgrade" | "begin">>;
+  Partial<Pick<ProviderUnderTest, "validate" | "upgrade" | "begin">>;
 
-export function createDriver(provider: ProviderUnderSimulation, type: string): EngineSimulator {
+export function createDriver(provider: ProviderLifecycleMethods, type: string): EngineSimulator {
   const schema = provider.schema.resources.get(type)!;
   const none = nullValue(schemaType(schema));
   const toConfig = (settings: PlainObject | undefined) =>
@@ -132,7 +132,11 @@ export function createDriver(provider: ProviderUnderSimulation, type: string): E
    * Plans the change again, as OpenTofu does during apply. A replacement is planned as a create, because the old object
    * would already have been destroyed.
    */
-  const planAgain = async (stored: StoredInstance | undefined, first: InitialPlans, config: Value) => {
+  const planAgain = async (
+    stored: StoredInstance | undefined,
+    first: ChangeAndReplacementPlans,
+    config: Value,
+  ) => {
     await provider.begin?.();
     const second = await plan(first.changing.decision.action === "replace" ? undefined : stored, config);
     checkSecondPlan(first.making, second);
@@ -204,7 +208,7 @@ export function createDriver(provider: ProviderUnderSimulation, type: string): E
   };
 }
 
-interface InitialPlans {
+interface ChangeAndReplacementPlans {
   readonly changing: PlanResponse;
   /** For a replacement, the plan that creates the new object. For any other change, the same plan as `changing`. */
   readonly making: PlanResponse;

@@ -6,7 +6,7 @@ import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
-import { type ContractProvider, type StoredInstance, toContractProvider } from "./harness.ts";
+import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
   defineConfigurationTests,
@@ -15,7 +15,7 @@ import {
   defineUnknownValueTests,
 } from "./protocol-tests.ts";
 
-const openInProcess = (): ContractProvider =>
+const openInProcess = (): ProviderUnderTest =>
   toContractProvider(createProvider({ sessions: createSessionPool() }));
 
 /**
@@ -29,10 +29,10 @@ const openInProcess = (): ContractProvider =>
 export function defineContractTests(
   getHost: () => ContractHost,
   cases: readonly LifecycleCase[],
-  open: () => ContractProvider | Promise<ContractProvider> = openInProcess,
+  open: () => ProviderUnderTest | Promise<ProviderUnderTest> = openInProcess,
   defineExtraTests?: (fixture: ContractTestFixture) => void,
 ): void {
-  let provider: ContractProvider;
+  let provider: ProviderUnderTest;
   beforeAll(async () => {
     provider = await open();
   });

@@ -5,7 +5,7 @@
 import { replaceLoneSurrogates } from "../lexical-rules.ts";
 import { type ExpectedJsonToken, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
 
-export type JsonKind = "object" | "array" | "string" | "number" | "bool" | "null";
+export type JsonValueType = "object" | "array" | "string" | "number" | "bool" | "null";
 
 const quote = 0x22;
 const backslash = 0x5c;
@@ -48,7 +48,7 @@ export class JsonScanner {
   }
 
   /** Returns the JSON type of the next value based on its first character. An invalid character yields `number`. */
-  kind(): JsonKind {
+  kind(): JsonValueType {
     switch (this.text.charCodeAt(this.#at)) {
       case openBrace:
         return "object";

@@ -115,13 +115,13 @@ export function decodeItem(bytes: Uint8Array): unknown {
   }
 }
 
-type MsgpackItemKind = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
+type MsgpackItemType = "nil" | "bool" | "int" | "float" | "string" | "array" | "map" | "extension";
 
 /**
  * Returns the MessagePack type of a decoded value. Binary data counts as a string, as it does in OpenTofu's cty
  * library.
  */
-export function itemKind(item: unknown): MsgpackItemKind {
+export function itemKind(item: unknown): MsgpackItemType {
   if (item === null) return "nil";
   if (item instanceof Uint8Array) return "string";
   if (typeof item === "boolean") return "bool";
@@ -131,7 +131,7 @@ export function itemKind(item: unknown): MsgpackItemKind {
   return item instanceof loadLibrary().ExtData ? "extension" : "map";
 }
 
-function expectKind<T>(item: unknown, kind: MsgpackItemKind): T {
+function expectKind<T>(item: unknown, kind: MsgpackItemType): T {
   const found = itemKind(item);
   if (found !== kind) throw new MsgpackError(`${kind} is required, not ${found}`);
   return item as T;

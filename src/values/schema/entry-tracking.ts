@@ -15,7 +15,7 @@ import type { PlainObject } from "../plain-data.ts";
  *
  * @template F the facts that were read from the host
  */
-export interface EntryTrackingHooks<F> {
+export interface ManagedEntryTrackingHooks<F> {
   /** Returns the names of the entries, such as SSH keys, that the resource's settings declare. */
   readonly declared: (object: PlainObject) => readonly string[];
   /**

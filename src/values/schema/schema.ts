@@ -272,7 +272,7 @@ type ReferencedSettingNames<O> =
         : never);
 
 /** The attribute options that affect which TypeScript type a resource type's callbacks see for the attribute. */
-type TypeAffectingOptions =
+type TypeAffectingAttributeOptions =
   | "required"
   | "computed"
   | "identity"
@@ -285,7 +285,7 @@ type TypeAffectingOptions =
  * the names of any other settings that are referenced.
  */
 export type DeclaredAttribute<T, O> = Attribute<T> &
-  Pick<O, TypeAffectingOptions & keyof O> &
+  Pick<O, TypeAffectingAttributeOptions & keyof O> &
   References<ReferencedSettingNames<O>>;
 
 /**

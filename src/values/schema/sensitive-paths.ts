@@ -3,7 +3,7 @@
  * attributes that could reveal a sensitive value, such as the hash of a short secret.
  */
 
-import type { MarkedPath } from "../marks.ts";
+import type { ValuePathWithMarks } from "../marks.ts";
 import { memoize } from "../memoize.ts";
 import { isElements, isEntries } from "../nested-values.ts";
 import type { Path } from "../path.ts";
@@ -11,13 +11,13 @@ import type { Value } from "../value.ts";
 import { writeOnlySettings } from "./attribute-flags.ts";
 import type { BlockSchema } from "./schema.ts";
 
-const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
+const sensitive: ValuePathWithMarks["marks"] = new Set(["sensitive"]);
 
 /**
  * Returns the paths of the attributes that a schema declares sensitive. Repeated blocks are skipped, because their
  * paths depend on how many blocks a resource has.
  */
-export function schemaMarks(schema: BlockSchema, at: Path = []): readonly MarkedPath[] {
+export function schemaMarks(schema: BlockSchema, at: Path = []): readonly ValuePathWithMarks[] {
   const own = Object.entries(schema.attributes)
     .filter(([, attribute]) => attribute.sensitive)
     .map(([name]) => ({ path: [...at, { attribute: name }], marks: sensitive }));
@@ -33,16 +33,19 @@ export function schemaMarks(schema: BlockSchema, at: Path = []): readonly Marked
  * @param type the schema together with its {@link schemaMarks}
  */
 export function findSensitivePaths(
-  { schema, sensitive: always }: { readonly schema: BlockSchema; readonly sensitive: readonly MarkedPath[] },
+  {
+    schema,
+    sensitive: always,
+  }: { readonly schema: BlockSchema; readonly sensitive: readonly ValuePathWithMarks[] },
   object: Value,
-): readonly MarkedPath[] {
+): readonly ValuePathWithMarks[] {
   const more = elementMarks(schema, object, []);
   return more.length === 0 ? always : [...always, ...more];
 }
 
-function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly MarkedPath[] {
+function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly ValuePathWithMarks[] {
   if (!isEntries(object.data)) return [];
-  const found: MarkedPath[] = [];
+  const found: ValuePathWithMarks[] = [];
   for (const [name, block] of Object.entries(schema.blocks)) {
     const value = object.data.get(name);
     const full = [...at, { attribute: name }];
@@ -61,7 +64,7 @@ function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly Ma
 /** A computed attribute that is derived from other settings or could reveal them. */
 interface DerivedAttribute {
   readonly from: ReadonlySet<string>;
-  readonly mark: MarkedPath;
+  readonly mark: ValuePathWithMarks;
 }
 
 const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribute[] => {
@@ -84,7 +87,10 @@ const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribu
  * Use the result only for display and references. If these marks were stored in the state, OpenTofu would report a
  * change.
  */
-export function withDerivedMarks(schema: BlockSchema, marks: readonly MarkedPath[]): readonly MarkedPath[] {
+export function withDerivedMarks(
+  schema: BlockSchema,
+  marks: readonly ValuePathWithMarks[],
+): readonly ValuePathWithMarks[] {
   if (marks.length === 0) return marks;
   const following = derivedAttributes(schema).filter(({ from }) =>
     marks.some(({ path: [step] }) => step !== undefined && "attribute" in step && from.has(step.attribute)),

@@ -2,7 +2,7 @@
 import { afterEach, beforeAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login, TransportName } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings, TransportName } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -14,7 +14,7 @@ const host = () => lab.hosts[0];
 const password = "Old words 47";
 let pools: SessionPool[] = [];
 
-type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+type LoginOverrides = { [K in keyof SshLoginSettings]?: SshLoginSettings[K] | undefined };
 function connect(user: string, changes: LoginOverrides): Session {
   const pool = createSessionPool();
   pools.push(pool);

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -31,7 +31,7 @@ afterEach(async () => {
   warnings = [];
 });
 
-async function login(changes: Partial<Login> = {}): Promise<string> {
+async function login(changes: Partial<SshLoginSettings> = {}): Promise<string> {
   const pool = createSessionPool({ warn: ({ about, text }) => warnings.push(`${about}: ${text}`) });
   pools.push(pool);
   const base = { host: host().name, user: "deploy", privateKeyFile: lab.lab.keyFile, agent: false } as const;
@@ -39,7 +39,7 @@ async function login(changes: Partial<Login> = {}): Promise<string> {
   const session = pool.session(resolveLogin({ ...settings, ...changes, address: host().address }));
   return (await session.query(raw("id -un"))).stdout.toString().trim();
 }
-const failure = (changes: Partial<Login> = {}): Promise<HostError> =>
+const failure = (changes: Partial<SshLoginSettings> = {}): Promise<HostError> =>
   login(changes).then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -61,7 +61,7 @@ beforeAll(async () => {
   );
 });
 
-const weakHosts: readonly (readonly [string, string, Partial<Login>])[] = [
+const weakHosts: readonly (readonly [string, string, Partial<SshLoginSettings>])[] = [
   [
     "HostKey /etc/ssh/rsa2048\nHostKeyAlgorithms ssh-rsa\n",
     "ssh-rsa (host_key_algorithms)",

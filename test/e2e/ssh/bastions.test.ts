@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -20,8 +20,8 @@ let directory: string;
 let innerKey: string;
 let pools: SessionPool[] = [];
 
-type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
-function login(changes: LoginOverrides): Login {
+type LoginOverrides = { [K in keyof SshLoginSettings]?: SshLoginSettings[K] | undefined };
+function login(changes: LoginOverrides): SshLoginSettings {
   const { keyFile, knownHostsFile } = lab.lab;
   return resolveLogin({
     host: "target",
@@ -38,7 +38,7 @@ function login(changes: LoginOverrides): Login {
 /**
  * Logs in and returns the fields of `SSH_CONNECTION` (client, client port, server, server port), followed by the user.
  */
-async function queryConnection(settings: Login): Promise<string[]> {
+async function queryConnection(settings: SshLoginSettings): Promise<string[]> {
   const pool = createSessionPool();
   pools.push(pool);
   const { stdout } = await pool.session(settings).query(script`echo $SSH_CONNECTION $(id -un)`);

@@ -5,7 +5,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -21,7 +21,7 @@ const plainPassword = "open sesame 'now\"";
 const rootPassword = "a root's word";
 
 let pools: SessionPool[] = [];
-function connect(more: Partial<Login> = {}): Session {
+function connect(more: Partial<SshLoginSettings> = {}): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { address, name } = host();
@@ -239,7 +239,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
 describeLab("doas", () => {
   const doas = (line: string): Promise<string> =>
     host().must("cat >/etc/doas.conf; chmod 400 /etc/doas.conf", `${line}\n`);
-  const more: Partial<Login> = { becomeMethod: "doas" };
+  const more: Partial<SshLoginSettings> = { becomeMethod: "doas" };
   afterAll(() => doas("permit nopass deploy"));
 
   test("works without a password", async () => {
@@ -258,7 +258,9 @@ describeLab("doas", () => {
 
   test("reports a wrong password, a missing password and an unauthorized user", async () => {
     await doas("permit plain");
-    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).query(script`true`));
+    const wrong = await expectFailure(
+      connect({ ...more, becomePassword: "open barley" }).query(script`true`),
+    );
     expect(wrong).toMatchObject({ code: "become_refused" });
     expect(wrong.message).toContain(`doas on ${host().name} rejected the become_password for plain`);
     expect(wrong.message + wrong.advice).not.toContain("barley");
@@ -271,7 +273,7 @@ describeLab("doas", () => {
 });
 
 describeLab("su", () => {
-  const more: Partial<Login> = { becomeMethod: "su", becomePassword: rootPassword };
+  const more: Partial<SshLoginSettings> = { becomeMethod: "su", becomePassword: rootPassword };
 
   test("works with root's password", async () => {
     await expectSessionWorks(connect(more));
@@ -291,7 +293,9 @@ describeLab("su", () => {
   });
 
   test("reports a wrong password and a missing password", async () => {
-    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).query(script`true`));
+    const wrong = await expectFailure(
+      connect({ ...more, becomePassword: "open barley" }).query(script`true`),
+    );
     expect(wrong).toMatchObject({ code: "become_refused", started: false });
     expect(wrong.message).toContain("rejected the become_password");
     expect(wrong.message + wrong.advice).not.toContain("barley");

@@ -2,7 +2,7 @@
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -14,7 +14,7 @@ const lab = labHosts(2);
 const host = () => lab.hosts[0];
 
 let pools: SessionPool[] = [];
-function connect(more: Partial<Login> = {}): Session {
+function connect(more: Partial<SshLoginSettings> = {}): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { address, name } = host();
@@ -276,7 +276,7 @@ describeLab("writing a file", () => {
   const content = Buffer.from("new");
   const refusedAt = async (
     path: string,
-    more: { content?: Buffer; login?: Partial<Login> } = {},
+    more: { content?: Buffer; login?: Partial<SshLoginSettings> } = {},
   ): Promise<HostError> => {
     const error = await expectFailure(
       connect(more.login).put({ path, content: more.content ?? content, follow: true }),

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -55,7 +55,10 @@ RevokedHostKeys ${revokedKeys}
 }
 
 /** Returns the error of a login with Conn3x, or undefined if the login succeeds. */
-async function loginError(scenario: Scenario, settings: Partial<Login> = {}): Promise<HostError | undefined> {
+async function loginError(
+  scenario: Scenario,
+  settings: Partial<SshLoginSettings> = {},
+): Promise<HostError | undefined> {
   writeFiles(scenario);
   const pool = createSessionPool();
   const login = resolveLogin({ address: scenario.address ?? "web", sshConfigFile: config, ...settings });

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -26,7 +26,7 @@ let directory: string;
 let keyText: string;
 let pools: SessionPool[] = [];
 
-type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+type LoginOverrides = { [K in keyof SshLoginSettings]?: SshLoginSettings[K] | undefined };
 function connect(changes: LoginOverrides): Session {
   const pool = createSessionPool();
   pools.push(pool);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -73,7 +73,7 @@ describeLab("secrets", () => {
       `while [ ! -e /root/stop ]; do cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -o 'zq-[a-z]*-[0-9a-f]*'; done`,
     );
     const stop = watchArguments();
-    const base: Partial<Login> = {
+    const base: Partial<SshLoginSettings> = {
       host: "web1",
       user: "plain",
       knownHostsFile: lab.lab.knownHostsFile,
@@ -81,9 +81,9 @@ describeLab("secrets", () => {
       sshConfigFile: "none",
       become: true,
     };
-    const byKey: Partial<Login> = { privateKeyFile: key, passphrase: secrets.passphrase };
-    const root: Partial<Login> = { becomePassword: secrets.becomePassword };
-    const logins: Partial<Login>[] = [
+    const byKey: Partial<SshLoginSettings> = { privateKeyFile: key, passphrase: secrets.passphrase };
+    const root: Partial<SshLoginSettings> = { becomePassword: secrets.becomePassword };
+    const logins: Partial<SshLoginSettings>[] = [
       { ...byKey, ...root },
       { ...byKey, ...root, becomeMethod: "doas" },
       { ...byKey, becomeMethod: "su", becomePassword: secrets.rootPassword },

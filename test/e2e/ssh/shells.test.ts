@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
@@ -14,7 +14,7 @@ const host = () => lab.hosts[0];
 
 let pools: SessionPool[] = [];
 /** Opens a new session. The user defaults to `deploy`. */
-function connect(more: Partial<Login> = {}): Session {
+function connect(more: Partial<SshLoginSettings> = {}): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { address, name } = host();

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { type PlanApplyRun, startRun } from "../../../src/engine/run.ts";
+import { type RunAwaitingApply, startRun } from "../../../src/engine/run.ts";
 import type { RunOptions } from "../../../src/engine/run-options.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import {
@@ -44,7 +44,7 @@ beforeEach(() => {
   return () => rmSync(folder, { recursive: true });
 });
 
-function start(edited: HostScenario, more: Partial<RunOptions> = {}): Promise<PlanApplyRun> {
+function start(edited: HostScenario, more: Partial<RunOptions> = {}): Promise<RunAwaitingApply> {
   const { "main.circuit.hcl": main, ...modules } = generateFiles(edited, stage);
   const compile = (name: string, text: string, more = {}) =>
     compileFiles([new SourceFile(name, text)], { directory: ".", kinds: memoryKinds, ...more });

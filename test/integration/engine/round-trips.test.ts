@@ -10,7 +10,7 @@ import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-ho
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { startRun } from "../../../src/engine/run.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -46,7 +46,7 @@ const circuit = (count: number): string => {
 async function countRoundTrips(shouldApply: boolean): Promise<Session["counters"]> {
   const pool = createSessionPool();
   const seen = new Set<Session>();
-  const session = (login: Login): Session => {
+  const session = (login: SshLoginSettings): Session => {
     const found = pool.session(login);
     seen.add(found);
     return found;

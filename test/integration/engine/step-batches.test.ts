@@ -18,7 +18,7 @@ import type { Provider } from "../../../src/core/provider.ts";
 import type { Event } from "../../../src/engine/event.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { journalPath } from "../../../src/engine/state/store.ts";
-import { HostError, type Login, type Session } from "../../../src/host/ssh/index.ts";
+import { HostError, type Session, type SshLoginSettings } from "../../../src/host/ssh/index.ts";
 import { linkKind } from "../../../src/resources/files/link/link.ts";
 import type { Kind } from "../../../src/resources/framework/kind.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -72,7 +72,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
   const note = (files: readonly { readonly path: string }[]) =>
     void writes.push(files.map(({ path }) => basename(path)).join(" "));
   const noting = new Map<Session, Session>();
-  const session = (login: Login): Session => {
+  const session = (login: SshLoginSettings): Session => {
     const own = sessions.session(login);
     if (!noting.has(own))
       noting.set(own, {

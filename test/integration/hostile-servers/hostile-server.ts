@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import type { AuthContext, Connection, ServerChannel } from "ssh2";
 import ssh2 from "ssh2";
 import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 
 /** The server's connection to a client under attack, after the key exchange. */
@@ -60,7 +60,7 @@ export interface Channel {
 }
 
 export interface HostileServer {
-  readonly login: Login;
+  readonly login: SshLoginSettings;
   close(): Promise<void>;
 }
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
 import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 import { script } from "../../../src/host/shell/script.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { type HostileServer, startHostileServer } from "./hostile-server.ts";
 
@@ -42,7 +42,7 @@ test.each([
   const file = join(folder, what.replaceAll(" ", "-"));
   files[what]!(server.login.hostKey!, file);
   const { hostKey, ...own } = server.login;
-  const outcome = async (login: Omit<Login, "hostKey">, checking: string): Promise<string> => {
+  const outcome = async (login: Omit<SshLoginSettings, "hostKey">, checking: string): Promise<string> => {
     const config = `${file}.config`;
     const known = `UserKnownHostsFile ${file}.known\nStrictHostKeyChecking ${checking}\n`;
     writeFileSync(config, `RevokedHostKeys ${file}\n${known}`);
@@ -57,7 +57,7 @@ test.each([
   };
   const expected = code ?? "in\n";
   // Revocation also applies if the login pins the key or if host key checking is off.
-  const pinned: Login = { ...own, hostKey: hostKey! };
+  const pinned: SshLoginSettings = { ...own, hostKey: hostKey! };
   expect(await outcome(pinned, "yes")).toBe(expected);
   expect(await outcome(own, "no")).toBe(expected);
   expect(await outcome(own, "accept-new")).toBe(expected);

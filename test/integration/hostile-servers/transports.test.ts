@@ -4,7 +4,7 @@
 import { describe, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { stderrAfterEof } from "./data-after-end.ts";
@@ -18,7 +18,7 @@ import { zeroPacketSize } from "./small-packets.ts";
 const limit = 2;
 
 /** Sends a query, closes the pool and returns the error. The attacks never end, so a missing limit fails the test's timeout. */
-async function expectQueryFailure(login: Login): Promise<HostError> {
+async function expectQueryFailure(login: SshLoginSettings): Promise<HostError> {
   const pool = createSessionPool({ reading: limit });
   const error = await pool
     .session(login)

@@ -7,14 +7,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { renderOutcome } from "../../../src/cli/render/apply-outcome.ts";
-import { ApplyRecorder } from "../../../src/cli/render/circuits/apply-results.ts";
+import { ApplyEventRecorder } from "../../../src/cli/render/circuits/apply-results.ts";
 import { renderPlan } from "../../../src/cli/render/plan.ts";
 import { applyReport, plainStyle } from "../../../src/cli/render/report.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { detectDrift } from "../../../src/engine/detect-drift.ts";
-import type { Plan, PlanApplyRun } from "../../../src/engine/index.ts";
+import type { Plan, RunAwaitingApply } from "../../../src/engine/index.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -48,9 +48,9 @@ export function createLocalCircuit(
   async function withRun<T>(
     steps: string,
     mode: Plan["mode"],
-    use: (run: PlanApplyRun, record: ApplyRecorder) => T,
+    use: (run: RunAwaitingApply, record: ApplyEventRecorder) => T,
   ) {
-    const record = new ApplyRecorder();
+    const record = new ApplyEventRecorder();
     const run = await startRun({
       ...options(steps),
       mode,
@@ -83,7 +83,7 @@ export function createLocalCircuit(
   };
 }
 
-function requirePlan({ plan, diagnostics }: Pick<PlanApplyRun, "plan" | "diagnostics">): Plan {
+function requirePlan({ plan, diagnostics }: Pick<RunAwaitingApply, "plan" | "diagnostics">): Plan {
   if (plan === undefined)
     throw new Error(diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`).join("\n"));
   return plan;

@@ -21,7 +21,7 @@ import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
 import { createProviderSettings, toDiagnostic } from "../../../src/core/provider-context.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
-import type { AnyStepKind } from "../../../src/core/read/step-facts.ts";
+import type { AnyStepImplementation } from "../../../src/core/read/step-facts.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
@@ -129,7 +129,7 @@ describe.each([
   const session = localSession(edit);
 
   async function read(name: string, settings: PlainObject) {
-    const kind = kinds.get(`conn3x_${name}`) as AnyStepKind;
+    const kind = kinds.get(`conn3x_${name}`) as AnyStepImplementation;
     const object = testObject(kind, settings);
     return { kind, object, found: await createFactReader().read(session, kind, object, "plan_create") };
   }
@@ -228,7 +228,7 @@ describe.each([
   );
 
   test("an apply does not advise removing a file after its query has failed", async () => {
-    const kind = kinds.get("conn3x_file") as AnyStepKind;
+    const kind = kinds.get("conn3x_file") as AnyStepImplementation;
     const object = testObject(kind, { path: `${root}/a`, content: "" });
     const found = await createFactReader().read(
       localSession(() => "echo broken >&2"),
@@ -240,7 +240,7 @@ describe.each([
   });
 
   test("a follow-up query passes on the cause of its script", async () => {
-    const kind = kinds.get("conn3x_git") as AnyStepKind;
+    const kind = kinds.get("conn3x_git") as AnyStepImplementation;
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
       ...kind.followUp!,

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import {
-  type AlgorithmKind,
   algorithmKinds,
   isWeak,
   resolveAlgorithms,
+  type SshAlgorithmCategory,
 } from "../../../src/host/ssh/config/algorithms.ts";
 import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
@@ -17,7 +17,7 @@ const directory = mkdtempSync(join(tmpdir(), "conn3x-algorithms-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the list that OpenSSH resolves from `text`, limited to the algorithms that the built-in client supports. */
-function resolveWithOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
+function resolveWithOpenSsh(kind: SshAlgorithmCategory, text: string): readonly string[] {
   const args = ["-F", "none", "-G", "-o", `${kind}=${text}`, "x"];
   const printed = execFileSync("ssh", args, { encoding: "utf8", stdio: "pipe" });
   const line = printed.split("\n").find((one) => one.toLowerCase().startsWith(`${kind.toLowerCase()} `))!;
@@ -29,7 +29,7 @@ function resolveWithOpenSsh(kind: AlgorithmKind, text: string): readonly string[
 }
 
 describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorithm lists like OpenSSH", () => {
-  it.each<[AlgorithmKind, string]>([
+  it.each<[SshAlgorithmCategory, string]>([
     ["ciphers", "aes128-cbc,aes256-ctr"],
     ["hostKeyAlgorithms", "rsa-sha2*,ssh-ed25519"],
     ["ciphers", "^aes256-ctr"],

@@ -12,7 +12,7 @@ import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { fingerprint } from "../../../src/host/shell/ssh-keys.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
@@ -34,7 +34,9 @@ const other = generateKeyPair();
 /**
  * Logs in to the demo host with the given overrides and runs one query. An `undefined` override removes the setting.
  */
-async function attempt(changes: { [K in keyof Login]?: Login[K] | undefined }): Promise<string> {
+async function attempt(
+  changes: { [K in keyof SshLoginSettings]?: SshLoginSettings[K] | undefined },
+): Promise<string> {
   const pool = createSessionPool();
   try {
     const login = resolveLogin({

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { opensshArguments } from "../../../src/host/ssh/transport/openssh-arguments.ts";
 
@@ -12,7 +12,10 @@ const directory = mkdtempSync(join(tmpdir(), "conn3x-openssh-arguments-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the lines of `ssh -G`, which prints the effective settings without connecting. */
-async function effectiveSettings(config: string, settings: Partial<Login> = {}): Promise<readonly string[]> {
+async function effectiveSettings(
+  config: string,
+  settings: Partial<SshLoginSettings> = {},
+): Promise<readonly string[]> {
   const sshConfigFile = join(directory, "config");
   writeFileSync(sshConfigFile, `${config}\n`);
   const login = resolveLogin({ address: "web1", transport: "openssh", sshConfigFile, ...settings });

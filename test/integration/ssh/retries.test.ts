@@ -2,7 +2,7 @@ import { createServer } from "node:net";
 import { expect, it, onTestFinished, test, vi } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
-import type { Login } from "../../../src/host/ssh/login/login.ts";
+import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { createOpensshTransport } from "../../../src/host/ssh/transport/openssh-transport.ts";
@@ -47,7 +47,7 @@ const transports = { ssh2: createSsh2Transport, openssh: createOpensshTransport 
 
 it.each(["ssh2", "openssh"] as const)("%s: makes as many attempts as the login allows", async (name) => {
   const host = await startDemoHost();
-  const connect = (port: number, more: Partial<Login>) =>
+  const connect = (port: number, more: Partial<SshLoginSettings>) =>
     transports[name]().connect(
       resolveLogin({
         ...host.login,

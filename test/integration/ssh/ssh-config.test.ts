@@ -6,7 +6,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lookUpHostConfig } from "../../../src/host/ssh/config/config-lookup.ts";
-import type { EffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../../../src/host/ssh/config/effective-login.ts";
 import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
 import { isKeyword } from "../../../src/host/ssh/config/keywords.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
@@ -79,7 +79,7 @@ async function resolveWithConn3x(
   file: string,
   host: string,
   user?: string,
-): Promise<[Settings, EffectiveLogin]> {
+): Promise<[Settings, EffectiveLoginSettings]> {
   const login = await loadEffectiveLogin(resolveLogin({ address: host, user, sshConfigFile: file }));
   const unset = (name: "connectTimeout" | "keepalive", value: string): string =>
     resolveLogin({ address: host })[name] === login[name] ? value : String(login[name]);
@@ -115,7 +115,7 @@ function askIsStrict(settings: Settings): Settings {
   return settings.stricthostkeychecking === "ask" ? { ...settings, stricthostkeychecking: "true" } : settings;
 }
 
-async function compare(text: string, host: string, user?: string): Promise<EffectiveLogin> {
+async function compare(text: string, host: string, user?: string): Promise<EffectiveLoginSettings> {
   const file = config(text);
   const [ours, login] = await resolveWithConn3x(file, host, user);
   expect(ours).toEqual(askIsStrict(resolveWithOpenSsh(file, host, user)));

@@ -10,7 +10,7 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { AuthContext, Connection, ParsedKey, ServerConfig } from "ssh2";
 import ssh2 from "ssh2";
-import type { Login } from "../../../host/ssh/index.ts";
+import type { SshLoginSettings } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
 import type { ChannelCommandRunner, ChannelCommandSettings } from "./command-runner.ts";
@@ -45,7 +45,7 @@ export interface DemoHost {
    */
   readonly root: string;
   /** The connection settings to pass to `resolveLogin`. */
-  readonly login: Partial<Login> & { readonly address: string };
+  readonly login: Partial<SshLoginSettings> & { readonly address: string };
   /** Returns the number of open connections. */
   connections(): number;
   /** Drops all connections immediately to simulate a crash of the host. */

@@ -9,12 +9,12 @@ import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts
  * - `unneeded`: nothing had to change once all values were known, or a guard prevented the command from running.
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
  */
-export type ChangeStatus = "done" | "unneeded" | "failed" | "ignored" | "not_done";
+export type ChangeApplyStatus = "done" | "unneeded" | "failed" | "ignored" | "not_done";
 
 /** A planned change together with its result in an apply. */
-export interface ChangeResult {
+export interface AppliedChangeResult {
   readonly change: PlannedChange;
-  readonly status: ChangeStatus;
+  readonly status: ChangeApplyStatus;
   /**
    * The effect that the change actually had on the host. It can differ from the plan, for example if the change failed.
    */
@@ -27,7 +27,7 @@ type ApplyCompleteEvent = Extract<Event, { kind: "apply_complete" }>;
  * Records apply events so that the actual result of each change can be compared with the plan. It works with the
  * embedded engine as well as with OpenTofu and Terraform.
  */
-export class ApplyRecorder {
+export class ApplyEventRecorder {
   /** The latest completion event of each instance, keyed by address. */
   readonly #completions = new Map<string, ApplyCompleteEvent>();
   readonly #errored = new Set<string>();
@@ -39,8 +39,8 @@ export class ApplyRecorder {
   }
 
   /** Returns the result of each planned change, in plan order. */
-  results({ changes }: Plan, outcome: ApplyOutcome): readonly ChangeResult[] {
-    const unfinished = new Map<string, ChangeStatus>([
+  results({ changes }: Plan, outcome: ApplyOutcome): readonly AppliedChangeResult[] {
+    const unfinished = new Map<string, ChangeApplyStatus>([
       ...[...this.#errored].map((address) => [address, "ignored"] as const),
       ...outcome.notDone.map((address) => [address, "not_done"] as const),
       ...outcome.failed.map(({ address }) => [address, "failed"] as const),
@@ -57,7 +57,7 @@ export class ApplyRecorder {
 const isHalfReplaced = (change: PlannedChange, last: ApplyCompleteEvent | undefined): boolean =>
   classifyEffect(change) === "replaced" && last?.action === "delete" && last.kept !== true;
 
-function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | undefined): ChangeResult {
+function toFinishedResult(change: PlannedChange, last: ApplyCompleteEvent | undefined): AppliedChangeResult {
   const effect = classifyEffect(change);
   if (wasUnneeded(change, effect, last)) return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };

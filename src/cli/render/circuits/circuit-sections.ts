@@ -21,14 +21,14 @@ import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { stateAppearances } from "./display-states.ts";
 import {
-  type CircuitSection,
+  type CircuitPlanSection,
+  type DescribedInstanceList,
   groupIntoSections,
-  type InstanceChangeList,
+  type PlanStepRow,
   type RowDiffVariant,
-  type StepRow,
 } from "./row-grouping.ts";
 
-export interface CircuitSectionOptions {
+export interface PlanSectionRenderOptions {
   readonly colors: Colors;
   readonly width: number;
   readonly expand: boolean;
@@ -52,7 +52,7 @@ const maxListedSideEffects = 40;
  * Renders the changed steps and handlers as text, under a heading for each `circuit` block. Returns an empty string if
  * there is nothing to show.
  */
-export function renderSections(listing: InstanceChangeList, options: CircuitSectionOptions): string {
+export function renderSections(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
   const sections = groupIntoSections(listing, options.expand).map((section) => ({
     section,
     columns: measureColumns(section, options.width),
@@ -71,7 +71,11 @@ export function renderSections(listing: InstanceChangeList, options: CircuitSect
  */
 const markWidth = 4;
 
-function renderSection(section: CircuitSection, layout: RowLayout, options: CircuitSectionOptions): string {
+function renderSection(
+  section: CircuitPlanSection,
+  layout: RowLayout,
+  options: PlanSectionRenderOptions,
+): string {
   const circuit = sanitizeText(section.circuit);
   const title = `${circuit}${section.tally && `    ${section.tally}`}`;
   const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
@@ -94,7 +98,7 @@ interface RowLayout extends ColumnWidths {
  * Computes the column widths of the plan table. Unusually long values are ignored, so they overflow instead of widening
  * the whole column.
  */
-function measureColumns(section: CircuitSection, width: number): ColumnWidths {
+function measureColumns(section: CircuitPlanSection, width: number): ColumnWidths {
   const widest = (cells: readonly string[], most: number): number =>
     Math.max(0, ...cells.map(displayWidth).filter((cell) => cell <= most));
   const { rows } = section;
@@ -115,10 +119,10 @@ function measureColumns(section: CircuitSection, width: number): ColumnWidths {
 }
 
 function renderRow(
-  row: StepRow,
-  section: CircuitSection,
+  row: PlanStepRow,
+  section: CircuitPlanSection,
   layout: RowLayout,
-  options: CircuitSectionOptions,
+  options: PlanSectionRenderOptions,
 ): string {
   const { colors, width } = options;
   const appearance = stateAppearances[row.state];
@@ -134,13 +138,13 @@ function renderRow(
   return [...head, ...hostLines(row, section, options), ...renderVariants(row, options), ""].join("\n");
 }
 
-function nameAndSubject(row: StepRow, columns: ColumnWidths): string {
+function nameAndSubject(row: PlanStepRow, columns: ColumnWidths): string {
   const name = sanitizeText(row.name);
   return `${name}${pad(name, columns.name)}  ${sanitizeText(row.subject)}`;
 }
 
 /** Formats a step as one line of the plan table, without the leading change symbol such as `+`. */
-function tableLine(row: StepRow, section: CircuitSection, columns: ColumnWidths): string {
+function tableLine(row: PlanStepRow, section: CircuitPlanSection, columns: ColumnWidths): string {
   const start = nameAndSubject(row, columns);
   const room = columns.name + 2 + columns.subject;
   const withHosts = `${start}${pad(start, room)}  ${hostsCell(row, section)}`;
@@ -152,8 +156,8 @@ function tableLine(row: StepRow, section: CircuitSection, columns: ColumnWidths)
  * next.
  */
 function stackedLines(
-  row: StepRow,
-  section: CircuitSection,
+  row: PlanStepRow,
+  section: CircuitPlanSection,
   columns: ColumnWidths,
   width: number,
 ): readonly string[] {
@@ -174,7 +178,7 @@ const wrapIndented = (text: string, indent: number, width: number): readonly str
  * Formats the hosts that a step affects as `web1 web2`, `all 12 hosts` or `all except web9`. Returns undefined if the
  * text is too wide for the hosts column.
  */
-function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | undefined {
+function hostNames({ changes }: PlanStepRow, { hosts }: CircuitPlanSection): string | undefined {
   const names = collectHosts(changes);
   const text = [...names].map(sanitizeText).join(" ");
   if (displayWidth(text) <= maxHostColumnWidth) return text;
@@ -187,14 +191,14 @@ function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | un
 /**
  * Returns the host names for a plan row, or a count such as `7 of 12 hosts` if the names do not fit into the column.
  */
-const hostsCell = (row: StepRow, section: CircuitSection): string =>
+const hostsCell = (row: PlanStepRow, section: CircuitPlanSection): string =>
   hostNames(row, section) ?? `${collectHosts(row.changes).size} of ${formatHostCount(section.hosts.size)}`;
 
 /** Returns extra lines that list a step's hosts when the names are too long for the hosts column of the plan. */
 function hostLines(
-  row: StepRow,
-  section: CircuitSection,
-  { colors, width, expand }: CircuitSectionOptions,
+  row: PlanStepRow,
+  section: CircuitPlanSection,
+  { colors, width, expand }: PlanSectionRenderOptions,
 ): readonly string[] {
   const names = [...collectHosts(row.changes)];
   const isCounted = hostNames(row, section) === undefined;
@@ -208,7 +212,7 @@ function formatHostList(names: readonly string[], all: boolean): string {
   return `${shown.map(sanitizeText).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
 }
 
-function renderVariants(row: StepRow, options: CircuitSectionOptions): readonly string[] {
+function renderVariants(row: PlanStepRow, options: PlanSectionRenderOptions): readonly string[] {
   const { variants } = row;
   if (variants.length === 1) return renderVariantBody(variants[0]!, options);
   const { colors, width } = options;
@@ -230,7 +234,7 @@ function renderVariants(row: StepRow, options: CircuitSectionOptions): readonly 
 
 function renderVariantBody(
   { body, sideEffects }: RowDiffVariant,
-  options: CircuitSectionOptions,
+  options: PlanSectionRenderOptions,
 ): readonly string[] {
   const shown = options.expand ? sideEffects : sideEffects.slice(0, maxListedSideEffects);
   const more = sideEffects.length - shown.length;
@@ -249,7 +253,7 @@ function renderVariantBody(
  */
 function renderDiffLine(
   { mark, depth, text, note }: PlanOutputLine,
-  { colors, width }: CircuitSectionOptions,
+  { colors, width }: PlanSectionRenderOptions,
 ): readonly string[] {
   const indent = `      ${"  ".repeat(depth)}`;
   const color =

@@ -3,12 +3,12 @@
  * symbol, label and colour for each.
  */
 import type { ChangeEffect } from "../../../engine/json/index.ts";
-import type { ChangeStatus } from "./apply-results.ts";
+import type { ChangeApplyStatus } from "./apply-results.ts";
 
 /** The status shown for a resource instance in a plan, an apply result or a drift report. */
 export type InstanceDisplayStatus =
   | ChangeEffect
-  | Exclude<ChangeStatus, "done">
+  | Exclude<ChangeApplyStatus, "done">
   | "drifted"
   | "gone"
   | "unread";

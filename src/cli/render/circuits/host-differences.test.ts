@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from "vitest";
 import { verifyObject } from "../../../core/apply/verify-object.ts";
-import type { AnyStepKind } from "../../../core/read/step-facts.ts";
+import type { AnyStepImplementation } from "../../../core/read/step-facts.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences, excerpt } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
@@ -17,7 +17,7 @@ import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { createDriftListing } from "../drift.ts";
 import { lineText } from "../plan-line.ts";
 import { change, object } from "../testing/plan-builders.ts";
-import { createPlanListing, type InstanceDescription } from "./row-grouping.ts";
+import { createPlanListing, type InstanceDisplayDetails } from "./row-grouping.ts";
 
 /**
  * The attributes whose names match a real property of the host. Every other computed or boolean attribute needs a
@@ -106,7 +106,7 @@ function renderReports(
     ...change({ kind, before: expected, after: found, decision: { action: "none", drift } }),
     ...more,
   };
-  const lines = ({ body, sideEffects }: InstanceDescription) => [...sideEffects, ...body.map(lineText)];
+  const lines = ({ body, sideEffects }: InstanceDisplayDetails) => [...sideEffects, ...body.map(lineText)];
   const planned = createPlanListing([update]).describe(update, false);
   return {
     why: planned.why,
@@ -133,12 +133,12 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
       id: { from: [], of: () => "object" },
       observe: () => ({ [name]: found }),
       differences: hook && { [name]: (a, b) => hook(a, b) },
-    } satisfies Partial<Record<keyof AnyStepKind, unknown>> &
-      Pick<AnyStepKind, "id"> & { differences: AnyStepKind["differences"] };
+    } satisfies Partial<Record<keyof AnyStepImplementation, unknown>> &
+      Pick<AnyStepImplementation, "id"> & { differences: AnyStepImplementation["differences"] };
     let detail = "";
     try {
       verifyObject(
-        unchanged as unknown as AnyStepKind,
+        unchanged as unknown as AnyStepImplementation,
         { [name]: expected },
         { state: "present", facts: null },
         hideValues,
@@ -151,7 +151,7 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
   });
 });
 
-const writeOnlySettings = ({ schema }: AnyStepKind) =>
+const writeOnlySettings = ({ schema }: AnyStepImplementation) =>
   Object.fromEntries(
     Object.entries(schema.attributes).filter(([, { writeOnly }]) => writeOnly !== undefined),
   );

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { change, plan } from "../testing/plan-builders.ts";
-import type { ChangeResult, ChangeStatus } from "./apply-results.ts";
+import type { AppliedChangeResult, ChangeApplyStatus } from "./apply-results.ts";
 import { summarizeHostResults } from "./host-results.ts";
 
-const result = (host: string, status: ChangeStatus, member = "config"): ChangeResult => ({
+const result = (host: string, status: ChangeApplyStatus, member = "config"): AppliedChangeResult => ({
   change: change({ host, member, decision: { action: "update" } }),
   status,
   effect: status === "done" ? "updated" : "none",

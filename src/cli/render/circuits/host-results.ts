@@ -7,10 +7,10 @@ import type { Plan } from "../../../engine/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { formatNameList } from "../change-description.ts";
-import type { ChangeResult } from "./apply-results.ts";
+import type { AppliedChangeResult } from "./apply-results.ts";
 import { formatCompletedCounts } from "./summary-counts.ts";
 
-export interface HostResults {
+export interface HostApplyResults {
   /**
    * The rendered table, in which hosts with the same result share a row. It is empty if there is only one host, or if
    * all hosts finished and batches were not used.
@@ -25,9 +25,9 @@ const notStartedText = "not started";
 /** Builds the table of results per host, for a terminal that is `width` columns wide. */
 export function summarizeHostResults(
   { rollouts = [] }: Plan,
-  results: readonly ChangeResult[],
+  results: readonly AppliedChangeResult[],
   width: number,
-): HostResults {
+): HostApplyResults {
   const work = results.filter(({ change }) => change.host !== undefined && change.decision.action !== "none");
   const byHost = groupBy(work, ({ change }) => change.host!);
   if (byHost.size < 2 || (rollouts.length === 0 && !work.some(isUnfinished)))
@@ -55,9 +55,10 @@ export function summarizeHostResults(
   };
 }
 
-const isUnfinished = ({ status }: ChangeResult): boolean => status === "failed" || status === "not_done";
+const isUnfinished = ({ status }: AppliedChangeResult): boolean =>
+  status === "failed" || status === "not_done";
 
-function describeHostResult(results: readonly ChangeResult[]): string {
+function describeHostResult(results: readonly AppliedChangeResult[]): string {
   if (results.every(({ status, effect }) => status === "not_done" && effect === "none"))
     return notStartedText;
   const done = formatCompletedCounts(results);

@@ -18,7 +18,7 @@ import { type ActionVerbTense, describeRowAction } from "./row-action.ts";
 import { renderRowBody } from "./row-diff-lines.ts";
 
 /** The information that a plan or report displays for one instance. */
-export interface InstanceDescription {
+export interface InstanceDisplayDetails {
   readonly state: InstanceDisplayStatus;
   readonly why: string;
   readonly body: readonly PlanOutputLine[];
@@ -27,10 +27,10 @@ export interface InstanceDescription {
 }
 
 /** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
-export interface InstanceChangeList {
+export interface DescribedInstanceList {
   readonly changes: readonly PlannedChange[];
   /** Describes one instance. If `expand` is true, long contents are not truncated. */
-  readonly describe: (change: PlannedChange, expand: boolean) => InstanceDescription;
+  readonly describe: (change: PlannedChange, expand: boolean) => InstanceDisplayDetails;
   /** The verb that follows a count of hosts: `will change`, `changed` or `drifted`. */
   readonly verb: string;
   /** True if the list describes the results of an apply rather than a plan. */
@@ -38,12 +38,12 @@ export interface InstanceChangeList {
 }
 
 /** A diff that one or more hosts share for a step. A step has several variants if its diff differs between hosts. */
-export interface RowDiffVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
+export interface RowDiffVariant extends Pick<InstanceDisplayDetails, "body" | "sideEffects"> {
   readonly changes: readonly PlannedChange[];
 }
 
 /** A row of a plan, which shows one step or handler on all hosts that have the same action and reason. */
-export interface StepRow {
+export interface PlanStepRow {
   /** The name of the step or handler, such as `config` or `tools["curl"]`. */
   readonly name: string;
   readonly state: InstanceDisplayStatus;
@@ -55,14 +55,14 @@ export interface StepRow {
 }
 
 /** The section of a plan or report that lists the changed steps and handlers of one `circuit` block. */
-export interface CircuitSection {
+export interface CircuitPlanSection {
   /** The name of the `circuit` block, including any module path, such as `web` or `module.site["a"].web`. */
   readonly circuit: string;
   /** The names of all hosts in this section of the plan, including unchanged hosts. */
   readonly hosts: ReadonlySet<string>;
   /** The count of affected hosts, such as `3 of 12 hosts will change`. */
   readonly tally: string;
-  readonly rows: readonly StepRow[];
+  readonly rows: readonly PlanStepRow[];
 }
 
 /**
@@ -72,10 +72,10 @@ export interface CircuitSection {
 export function createPlanListing(
   changes: readonly PlannedChange[],
   tense: ActionVerbTense = "future",
-): InstanceChangeList {
+): DescribedInstanceList {
   const changesByAddress = new Map(changes.map((change) => [change.address, change]));
   const causes = createRemovedTriggerFinder(changes);
-  const describe = (change: PlannedChange, expand: boolean): InstanceDescription => {
+  const describe = (change: PlannedChange, expand: boolean): InstanceDisplayDetails => {
     const effect = classifyEffect(change);
     if (effect === "none") return describeUnchanged(change);
     const name = (address: string): string =>
@@ -95,7 +95,7 @@ export function createPlanListing(
 }
 
 /** Returns a blank description for a resource instance that is unchanged or was not refreshed. */
-export const describeUnchanged = ({ unread }: PlannedChange): InstanceDescription => ({
+export const describeUnchanged = ({ unread }: PlannedChange): InstanceDisplayDetails => ({
   state: unread ? "unread" : "none",
   why: "",
   body: [],
@@ -119,9 +119,9 @@ export const getSectionTitle = ({ circuit }: PlannedChange): string =>
  * @returns the sections, in plan order
  */
 export function groupIntoSections(
-  { changes: all, describe, verb }: InstanceChangeList,
+  { changes: all, describe, verb }: DescribedInstanceList,
   expand: boolean,
-): readonly CircuitSection[] {
+): readonly CircuitPlanSection[] {
   return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
     const described = changes.map((change) => ({ change, ...describe(change, expand) }));
     const rows = groupIntoRows(
@@ -135,7 +135,7 @@ export function groupIntoSections(
   });
 }
 
-type ChangeWithDescription = InstanceDescription & { readonly change: PlannedChange };
+type ChangeWithDescription = InstanceDisplayDetails & { readonly change: PlannedChange };
 
 const extractChanges = (described: readonly ChangeWithDescription[]): readonly PlannedChange[] =>
   described.map(({ change }) => change);
@@ -143,7 +143,7 @@ const extractChanges = (described: readonly ChangeWithDescription[]): readonly P
 /** Counts the affected hosts, as in `3 of 12 hosts will change`. Returns an empty string if there are no hosts. */
 export function formatHostTally(
   described: readonly ChangeWithDescription[],
-  verb: InstanceChangeList["verb"],
+  verb: DescribedInstanceList["verb"],
 ): string {
   const all = collectHosts(extractChanges(described)).size;
   const count = collectHosts(
@@ -156,7 +156,7 @@ function groupIntoRows(
   described: readonly ChangeWithDescription[],
   rowName: PlanRowNameFormatter,
   expand: boolean,
-): readonly StepRow[] {
+): readonly PlanStepRow[] {
   const head = ({ change, state, why }: ChangeWithDescription) => ({
     name: rowName(change),
     state,
@@ -184,7 +184,7 @@ function groupIntoVariants(described: readonly ChangeWithDescription[]): readonl
  * Returns the key that is used to deduplicate diffs across hosts. Context lines are ignored, unless the output has no
  * changed lines at all, as with a script.
  */
-export function getVariantKey({ body, sideEffects }: InstanceDescription): string {
+export function getVariantKey({ body, sideEffects }: InstanceDisplayDetails): string {
   const changed = body.filter(({ mark }) => mark !== " ");
   return JSON.stringify([sideEffects, changed.length === 0 ? body : changed]);
 }

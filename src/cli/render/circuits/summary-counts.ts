@@ -8,7 +8,7 @@ import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
-import type { ChangeResult } from "./apply-results.ts";
+import type { AppliedChangeResult } from "./apply-results.ts";
 import { plannedLabel, stateAppearances } from "./display-states.ts";
 import { describeCoverage } from "./run-scope.ts";
 
@@ -52,16 +52,16 @@ function formatChangeCounts(changes: readonly PlannedChange[]): string {
 /**
  * Returns the counts of an apply, such as `3 of 12 hosts changed. 1 created, 2 updated; 3 handlers ran; 1 not needed.`
  */
-export function formatResultCounts(results: readonly ChangeResult[], imported: number): string {
+export function formatResultCounts(results: readonly AppliedChangeResult[], imported: number): string {
   const unneeded = results.filter(({ status }) => status === "unneeded").length;
   return formatSummary(results, imported, applyWording, unneeded) || "Nothing was changed.";
 }
 
 /** Returns the counts of completed changes, such as `1 created; 1 handler ran`, or an empty string. */
-export const formatCompletedCounts = (results: readonly ChangeResult[]): string =>
+export const formatCompletedCounts = (results: readonly AppliedChangeResult[]): string =>
   formatEffectCounts(results, 0, applyWording);
 
-type ChangeWithEffect = Pick<ChangeResult, "change" | "effect">;
+type ChangeWithApplyEffect = Pick<AppliedChangeResult, "change" | "effect">;
 
 /** The wording of the summary line, which differs between a plan ("to import") and an apply ("imported"). */
 interface SummaryWording {
@@ -85,12 +85,12 @@ const applyWording: SummaryWording = {
 };
 
 const filterByEffect = (
-  all: readonly ChangeWithEffect[],
+  all: readonly ChangeWithApplyEffect[],
   test: (effect: ChangeEffect) => boolean,
 ): readonly PlannedChange[] => all.filter(({ effect }) => test(effect)).map(({ change }) => change);
 
 function formatEffectCounts(
-  all: readonly ChangeWithEffect[],
+  all: readonly ChangeWithApplyEffect[],
   imported: number,
   wording: SummaryWording,
 ): string {
@@ -108,7 +108,7 @@ function formatEffectCounts(
 }
 
 function formatSummary(
-  all: readonly ChangeWithEffect[],
+  all: readonly ChangeWithApplyEffect[],
   imported: number,
   wording: SummaryWording,
   unneeded = 0,

@@ -13,11 +13,11 @@ import {
 import { objectTitle } from "../circuits/object-title.ts";
 import {
   createRowNamer,
+  type DescribedInstanceList,
   formatHostTally,
   getSectionTitle,
   getVariantKey,
-  type InstanceChangeList,
-  type InstanceDescription,
+  type InstanceDisplayDetails,
 } from "../circuits/row-grouping.ts";
 import { lineText } from "../plan-line.ts";
 
@@ -32,7 +32,7 @@ export interface HtmlReportData {
   readonly circuits: readonly {
     readonly name: string;
     readonly tally: string;
-    readonly cells: readonly HostStepCell[];
+    readonly cells: readonly HostStepMatrixCell[];
   }[];
   /** The number of instances whose diffs were omitted to limit the size of the page. */
   readonly omitted: number;
@@ -42,7 +42,7 @@ export interface HtmlReportData {
  * One cell of the report's host-by-step matrix, encoded as indices into the `texts`, `states` and `bodies` tables.
  * Cells share a `variant` number if their diffs are identical apart from context lines.
  */
-type HostStepCell = readonly [
+type HostStepMatrixCell = readonly [
   host: number,
   step: number,
   subject: number,
@@ -89,12 +89,12 @@ export function buildPageData({
   describe,
   verb,
   isApplied,
-}: InstanceChangeList): HtmlReportData {
+}: DescribedInstanceList): HtmlReportData {
   const [texts, bodies, variants] = [new StringPool(), new StringPool(), new StringPool()];
   const stateNames = Object.keys(stateAppearances);
   const text = (shown: string): number => texts.indexOf(sanitizeText(shown));
   let omitted = 0;
-  const body = (description: InstanceDescription): number => {
+  const body = (description: InstanceDisplayDetails): number => {
     const lines = toBodyLines(description);
     const known = bodies.get(JSON.stringify(lines.map((line) => texts.get(line))));
     if (known !== undefined) return known;
@@ -109,7 +109,7 @@ export function buildPageData({
     const described = changes.map((change) => ({ change, ...describe(change, true) }));
     const rowName = createRowNamer(changes);
     const cells = described.map(
-      ({ change, ...one }): HostStepCell => [
+      ({ change, ...one }): HostStepMatrixCell => [
         text(change.host ?? "(no host)"),
         text(rowName(change)),
         text(one.state === "left_out" ? "" : objectTitle(change)),
@@ -134,5 +134,5 @@ export function buildPageData({
   };
 }
 
-const toBodyLines = ({ sideEffects, body }: InstanceDescription): readonly string[] =>
+const toBodyLines = ({ sideEffects, body }: InstanceDisplayDetails): readonly string[] =>
   [...sideEffects.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);

@@ -10,10 +10,10 @@ import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { stateAppearances } from "../circuits/display-states.ts";
 import {
-  type CircuitSection,
+  type CircuitPlanSection,
   groupIntoSections,
+  type PlanStepRow,
   type RowDiffVariant,
-  type StepRow,
 } from "../circuits/row-grouping.ts";
 import { lineText, type PlanOutputLine } from "../plan-line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
@@ -81,7 +81,7 @@ function joinWithinSizeLimit(head: string, parts: readonly MarkdownReportSection
   return `${text}\nOmitted to fit the size limit of a comment: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}. Use \`-format=html\` for the full report.\n`;
 }
 
-function renderTable({ circuit, hosts, tally, rows }: CircuitSection, maxBytes: number): string {
+function renderTable({ circuit, hosts, tally, rows }: CircuitPlanSection, maxBytes: number): string {
   const head = `#### ${escapeMarkdown(circuit)}${tally && `: ${tally}`}\n\n| | Step | Object | Hosts | Change |\n|---|---|---|---|---|\n`;
   let text = head;
   for (const [i, row] of rows.entries()) {
@@ -94,7 +94,7 @@ function renderTable({ circuit, hosts, tally, rows }: CircuitSection, maxBytes: 
   return text;
 }
 
-function hostsText({ changes }: Pick<StepRow, "changes">, hosts: ReadonlySet<string>): string {
+function hostsText({ changes }: Pick<PlanStepRow, "changes">, hosts: ReadonlySet<string>): string {
   const names = [...collectHosts(changes)];
   if (names.length <= maxListedHosts) return names.join(" ");
   return names.length === hosts.size
@@ -102,7 +102,7 @@ function hostsText({ changes }: Pick<StepRow, "changes">, hosts: ReadonlySet<str
     : `${names.length} of ${formatHostCount(hosts.size)}`;
 }
 
-function rowParts(section: CircuitSection): readonly MarkdownReportSection[] {
+function rowParts(section: CircuitPlanSection): readonly MarkdownReportSection[] {
   const byTitle = groupBy(section.rows, formatRowTitle);
   return section.rows.flatMap((row) => {
     const title = formatRowTitle(row);
@@ -111,14 +111,18 @@ function rowParts(section: CircuitSection): readonly MarkdownReportSection[] {
   });
 }
 
-const formatRowTitle = ({ state, name, subject }: StepRow): string =>
+const formatRowTitle = ({ state, name, subject }: PlanStepRow): string =>
   `${stateAppearances[state].mark} ${name}: ${subject}`;
 
 /**
  * Returns a collapsible Markdown section with a step's diff, or an empty list if there are no diff lines or side
  * effects to show.
  */
-function rowPart(section: CircuitSection, row: StepRow, title: string): readonly MarkdownReportSection[] {
+function rowPart(
+  section: CircuitPlanSection,
+  row: PlanStepRow,
+  title: string,
+): readonly MarkdownReportSection[] {
   const variants = row.variants.filter(({ body, sideEffects }) => body.length > 0 || sideEffects.length > 0);
   if (variants.length === 0) return [];
   const content = variants.map((variant) => {

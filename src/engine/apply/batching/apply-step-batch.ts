@@ -15,7 +15,7 @@ import {
 } from "../apply-context.ts";
 import { buildApplyRequest, handleApplyResponse, resolveCurrentSelf } from "../apply-instance.ts";
 import type { StepBatchTask } from "../apply-task.ts";
-import { type FinalPlan, reuseOriginalPlan } from "../final-plan.ts";
+import { type ApplyTimePlan, reuseOriginalPlan } from "../final-plan.ts";
 
 /**
  * The maximum number of instances per request to a host. A small batch keeps Ctrl-C responsive, and limits the number
@@ -132,7 +132,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
  *
  * @returns a function that undoes the write if the instance never starts. An entry from an earlier run is preserved.
  */
-function journalStart(context: ApplyContext, instance: PlannedInstance, plan: FinalPlan): () => void {
+function journalStart(context: ApplyContext, instance: PlannedInstance, plan: ApplyTimePlan): () => void {
   const { store } = context;
   const { resource, key, decision } = instance;
   const wasOpen = store.begun.has(resource, key) || store.begun.isUpdating(resource, key);

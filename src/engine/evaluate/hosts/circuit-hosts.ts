@@ -69,12 +69,12 @@ export function findUsableHosts(
   return new Map(modules.map((module) => [module, checkModule(module)]));
 }
 
-type HostsChecker = (
+type HostsArgumentValidator = (
   circuit: Circuit,
   module: ModuleInstance,
 ) => HostValidationResult & { readonly scope: Scope };
 
-function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsChecker {
+function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsArgumentValidator {
   // Use a separate cache for evaluated values. All resources are still unknown here, so these values must not be reused
   // during planning.
   const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>

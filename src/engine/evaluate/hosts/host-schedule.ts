@@ -23,7 +23,7 @@ import { checkHostPattern } from "./unknown-host.ts";
  * Describes how a `circuit` block's steps are rolled out: the batches of hosts, the execution order and the failure
  * policy.
  */
-export interface HostSchedule {
+export interface HostRolloutSchedule {
   readonly circuit: string;
   readonly order: Circuit["order"];
   readonly onFailure: Circuit["onFailure"];
@@ -41,7 +41,7 @@ export interface HostSchedule {
 }
 
 /** The host lists needed to split a rollout into batches. */
-export interface HostScheduleInput {
+export interface RolloutHostLists {
   /**
    * The names of the hosts that appear in the plan for this `circuit` block, including hosts that were removed from the
    * configuration.
@@ -77,10 +77,10 @@ export function checkRollout(
  */
 export function evaluateHostSchedule(
   circuit: Circuit,
-  hosts: HostScheduleInput,
+  hosts: RolloutHostLists,
   scope: Scope,
   problems: DiagnosticCollector,
-): HostSchedule {
+): HostRolloutSchedule {
   const { rollout } = circuit;
   const common = { circuit: circuit.name, order: circuit.order, onFailure: circuit.onFailure };
   const inventory = hosts.inventory.of(circuit.name);
@@ -115,7 +115,7 @@ const checkFirstPatterns = (
 /**
  * Builds the plan's `rollouts` field, which lists the hosts in each batch. Rollouts with only one batch are omitted.
  */
-export function toPlanRollouts(hostSchedules: Iterable<HostSchedule>): Pick<Plan, "rollouts"> {
+export function toPlanRollouts(hostSchedules: Iterable<HostRolloutSchedule>): Pick<Plan, "rollouts"> {
   const rollouts = [...hostSchedules]
     .filter(({ batches }) => batches > 1)
     .map(({ circuit, batchOf }) => ({

@@ -15,7 +15,7 @@ import {
   isHostName,
   loginInputFromValue,
   sensitiveHostsError,
-  type UnvalidatedLoginValue,
+  type UnvalidatedSshSettingValue,
 } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -117,7 +117,7 @@ class HostValidator {
   }
 
   /** Attaches source locations to a host's SSH settings, so that validation errors can point to the invalid setting. */
-  #withRanges(name: string, host: Value): UnvalidatedLoginValue {
+  #withRanges(name: string, host: Value): UnvalidatedSshSettingValue {
     const whole = loginInputFromValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
     const entries = [...host.data].map(([setting, value]) => ({

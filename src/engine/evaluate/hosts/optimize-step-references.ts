@@ -14,7 +14,7 @@ import type { Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
+import type { RecordedResourceReference, ResourceValueReader } from "../resources/resource-values.ts";
 
 /**
  * Returns a copy of a block body in which references to other steps look up their instances by host name. This is
@@ -51,11 +51,11 @@ export const isDirectLookupRoot = (root: string): boolean =>
  * @param steps the segments of the reference: the resource address, followed by the host name if it is known
  */
 export function resolveDirectLookup(
-  resources: ResourceValues,
+  resources: ResourceValueReader,
   root: string,
   steps: readonly PathStep[],
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const [local, host] = steps.map((step) => ("key" in step ? step.key : undefined));
   const address = inModule(module.address, local!);

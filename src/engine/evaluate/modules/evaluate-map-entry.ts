@@ -11,7 +11,7 @@ import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import { toDirectLookups } from "../hosts/optimize-step-references.ts";
-import type { ResourceAccess } from "../resources/resource-values.ts";
+import type { RecordedResourceReference } from "../resources/resource-values.ts";
 
 /**
  * Evaluates a single entry of a map expression such as `{ for k, v in … : k => … }`, skipping the other entries.
@@ -25,8 +25,8 @@ import type { ResourceAccess } from "../resources/resource-values.ts";
 export function evaluateMapEntry(
   written: Expression,
   step: PathStep | undefined,
-  scopeWith: (accesses: ResourceAccess[]) => Scope,
-  accesses: ResourceAccess[] | undefined,
+  scopeWith: (accesses: RecordedResourceReference[]) => Scope,
+  accesses: RecordedResourceReference[] | undefined,
 ): Value | undefined {
   const map = toDirectLookups(written);
   if (step === undefined || !("key" in step) || map.kind !== "for" || map.grouped) return undefined;
@@ -35,7 +35,7 @@ export function evaluateMapEntry(
   // Fall back to full evaluation for keys such as "0". The collection could be a list, whose `for` keys are numbers
   // instead of strings.
   if (!Number.isNaN(Number(step.key))) return undefined;
-  const own: ResourceAccess[] = [];
+  const own: RecordedResourceReference[] = [];
   const bound = new Map([[keyVariableName, stringValue(step.key)]]);
   const scope = createInnerScope(scopeWith(own), bound);
   const valueFor = (expression: Expression): Value | undefined => {

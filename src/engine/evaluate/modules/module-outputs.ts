@@ -12,7 +12,7 @@ import { undeclaredReferenceError, unknownInstanceError } from "../names/referen
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
 import { hasKey } from "../resources/instance-expansion.ts";
-import type { ResourceAccess } from "../resources/resource-values.ts";
+import type { RecordedResourceReference } from "../resources/resource-values.ts";
 import { ephemeralOutputError } from "../variables/ephemeral-values.ts";
 import { evaluateMapEntry } from "./evaluate-map-entry.ts";
 import type { ModuleInstance } from "./module-instance.ts";
@@ -23,7 +23,7 @@ export function resolveModule(
   steps: readonly PathStep[],
   name: string,
   from: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const calls = from.configuration.modules;
   if (!calls.has(name)) return undeclaredReferenceError("module", name, calls.keys());
@@ -60,7 +60,7 @@ function evaluateOutputEntry(
   { name, expression, sensitive, ephemeral }: OutputBlock,
   module: ModuleInstance,
   step: PathStep | undefined,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): Value | undefined {
   if (ephemeral || evalContext.isFixed(qualifiedValueName(module, "output", name))) return undefined;
   const entry = evaluateMapEntry(expression, step, (own) => scope({}, own, module), accesses);
@@ -71,7 +71,7 @@ const evaluateOutput = (
   resolver: NamedValueResolver,
   output: OutputBlock,
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): Value =>
   resolver.named(qualifiedValueName(module, "output", output.name), accesses, (own) => {
     const value = evaluateInModule(resolver, toDirectLookups(output.expression), module, {}, own);
@@ -90,7 +90,7 @@ const evaluateOutput = (
 const evaluateAllOutputs = (
   resolver: NamedValueResolver,
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): Value =>
   objectValue(
     new Map(

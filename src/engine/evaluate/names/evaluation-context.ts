@@ -5,7 +5,7 @@ import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { ResourceAccess } from "../resources/resource-values.ts";
+import type { RecordedResourceReference } from "../resources/resource-values.ts";
 import type { VariableTypeConstraint } from "../variables/type-constraint.ts";
 
 /** The modules, variables and functions that expressions can use during both plan and apply. */
@@ -36,13 +36,13 @@ export interface EvaluationContext {
     module: ModuleInstance,
   ) => ReferenceResolution | undefined;
   /** The cache for locals, variables and outputs that do not depend on any resource. */
-  readonly fixed: Map<string, CachedValue>;
+  readonly fixed: Map<string, CachedExpressionValue>;
 }
 
 /** The cached value of a local, variable or output, together with the resources that were read to compute it. */
-export interface CachedValue {
+export interface CachedExpressionValue {
   readonly value: Value;
-  readonly accesses: readonly ResourceAccess[];
+  readonly accesses: readonly RecordedResourceReference[];
   /**
    * Detects a stale cache entry. It is the sum of the version counters of the resources that the value depends on. It
    * is set only if the value is partly unknown, because fully known values never change.

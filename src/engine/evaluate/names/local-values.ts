@@ -2,7 +2,7 @@
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { ResourceAccess } from "../resources/resource-values.ts";
+import type { RecordedResourceReference } from "../resources/resource-values.ts";
 import { evaluateInModule, type NamedValueResolver } from "./named-values.ts";
 import { undeclaredReferenceError } from "./reference-errors.ts";
 import { cachedReferences, qualifiedValueName } from "./reference-index.ts";
@@ -12,7 +12,7 @@ export function resolveLocal(
   resolver: NamedValueResolver,
   name: string,
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const { locals } = module.configuration;
   if (!locals.has(name)) return undeclaredReferenceError("local value", name, locals.keys());
@@ -26,7 +26,7 @@ const evaluateLocal = (
   resolver: NamedValueResolver,
   name: string,
   module: ModuleInstance,
-  accesses?: ResourceAccess[],
+  accesses?: RecordedResourceReference[],
 ): Value =>
   resolver.named(qualifiedValueName(module, "local", name), accesses, (own) =>
     evaluateInModule(resolver, module.configuration.locals.get(name)!.expression, module, {}, own),

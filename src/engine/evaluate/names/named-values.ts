@@ -11,14 +11,14 @@ import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
-import type { CachedValue, EvaluationContext } from "./evaluation-context.ts";
+import type { RecordedResourceReference, ResourceValueReader } from "../resources/resource-values.ts";
+import type { CachedExpressionValue, EvaluationContext } from "./evaluation-context.ts";
 import type { InstanceBindings } from "./instance-bindings.ts";
 
 /** Evaluates locals, module variables and module outputs, and caches them for one phase (plan or apply). */
 export interface NamedValueResolver {
   readonly evalContext: EvaluationContext;
-  scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
+  scope(self: InstanceBindings, accesses?: RecordedResourceReference[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
   /**
    * Returns a local value, variable or output from the cache, computing it first if necessary.
@@ -29,8 +29,8 @@ export interface NamedValueResolver {
    */
   named(
     name: string,
-    accesses: ResourceAccess[] | undefined,
-    find: (accesses: ResourceAccess[], cache: Map<string, CachedValue>) => Value,
+    accesses: RecordedResourceReference[] | undefined,
+    find: (accesses: RecordedResourceReference[], cache: Map<string, CachedExpressionValue>) => Value,
   ): Value;
   /** Checks whether a local, variable or output is already cached. */
   isFound(name: string): boolean;
@@ -39,11 +39,11 @@ export interface NamedValueResolver {
 /** Creates a resolver for locals, module variables and module outputs. Its cache lasts for one plan or one apply. */
 export function createValueResolver(
   { evalContext, ...rest }: Pick<NamedValueResolver, "evalContext" | "scope" | "report">,
-  resources: ResourceValues,
+  resources: ResourceValueReader,
 ): NamedValueResolver {
-  const sumVersions = (accesses: readonly ResourceAccess[]): number =>
+  const sumVersions = (accesses: readonly RecordedResourceReference[]): number =>
     accesses.reduce((sum, { resource }) => sum + resources.version(resource), 0);
-  const phaseCache = new Map<string, CachedValue>();
+  const phaseCache = new Map<string, CachedExpressionValue>();
   return {
     ...rest,
     evalContext,
@@ -54,7 +54,7 @@ export function createValueResolver(
         found === undefined ||
         (found.version !== undefined && found.version !== sumVersions(found.accesses))
       ) {
-        const own: ResourceAccess[] = [];
+        const own: RecordedResourceReference[] = [];
         const value = find(own, cache);
         found = { value, accesses: uniqueAccesses(own) };
         if (own.length > 0 && !isWhollyKnown(value))
@@ -74,7 +74,7 @@ export function evaluateInModule(
   expression: Expression,
   module: ModuleInstance,
   self: InstanceBindings,
-  accesses: ResourceAccess[],
+  accesses: RecordedResourceReference[],
 ): Value {
   const { value, diagnostics } = evaluate(expression, scope(self, accesses, module));
   for (const diagnostic of diagnostics) report(diagnostic);
@@ -85,7 +85,9 @@ export function evaluateInModule(
  * Deduplicates the list of resource reads. Otherwise it could grow exponentially along a chain of locals that each use
  * the previous one twice.
  */
-function uniqueAccesses(accesses: readonly ResourceAccess[]): readonly ResourceAccess[] {
+function uniqueAccesses(
+  accesses: readonly RecordedResourceReference[],
+): readonly RecordedResourceReference[] {
   if (accesses.length < 2) return accesses;
   const byText = new Map(accesses.map((access) => [JSON.stringify(access), access]));
   return byText.size === accesses.length ? accesses : [...byText.values()];

@@ -8,7 +8,7 @@ import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
 import { getHostKey, type InstanceExpansion, listInstanceKeys } from "../resources/instance-expansion.ts";
-import type { ResourceValues } from "../resources/resource-values.ts";
+import type { ResourceValueReader } from "../resources/resource-values.ts";
 
 interface ResourceValueEntry {
   readonly expansion: InstanceExpansion;
@@ -23,7 +23,7 @@ interface ResourceValueEntry {
 }
 
 /** The values of all resource instances in the plan or apply phase. */
-export class ResourceValueStore implements ResourceValues {
+export class ResourceValueStore implements ResourceValueReader {
   readonly #resources = new Map<string, ResourceValueEntry>();
 
   /** Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value. */

@@ -8,7 +8,7 @@ import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/optimize-step-
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";
 import { resolveData, resolveResource } from "../resources/resolve-resource.ts";
-import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
+import type { RecordedResourceReference, ResourceValueReader } from "../resources/resource-values.ts";
 import { resolveVariable } from "../variables/variable-values.ts";
 import {
   circuitOnlyError,
@@ -34,7 +34,7 @@ export interface ScopeFactory {
    * @param accesses receives the resource accesses that occur during evaluation
    * @param module the module in which names are resolved, which defaults to the root module
    */
-  scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
+  scope(self: InstanceBindings, accesses?: RecordedResourceReference[], module?: ModuleInstance): Scope;
 }
 
 /**
@@ -44,12 +44,12 @@ export interface ScopeFactory {
  */
 export function createScopeFactory(
   evalContext: EvaluationContext,
-  resources: ResourceValues,
+  resources: ResourceValueReader,
   report: DiagnosticCallback,
 ): ScopeFactory {
   function scope(
     self: InstanceBindings,
-    accesses?: ResourceAccess[],
+    accesses?: RecordedResourceReference[],
     module: ModuleInstance = evalContext.root,
   ): Scope {
     return {

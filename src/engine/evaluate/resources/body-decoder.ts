@@ -32,7 +32,7 @@ import {
 } from "./repeated-blocks.ts";
 
 /** Whether a block's values are saved in the state ("stored") or only needed while the command runs ("used"). */
-export type ObjectPersistence = "stored" | "used";
+export type BlockValuePersistence = "stored" | "used";
 
 /** Evaluates the body of an HCL block to an object. One decoder is reused for all instances of the block. */
 export interface BlockBodyDecoder {
@@ -62,7 +62,7 @@ export function createBodyDecoder(
   body: HclBody,
   schema: BlockSchema,
   owner: SourceRange,
-  usage: ObjectPersistence = "stored",
+  usage: BlockValuePersistence = "stored",
 ): BlockBodyDecoder {
   const createNestedDecoder = (...of: Parameters<BlockDecoderFactory>): BlockBodyDecoder =>
     createBodyDecoder(...of, usage);
@@ -124,7 +124,7 @@ const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
 
 interface AttributeDecodeContext {
   readonly owner: SourceRange;
-  readonly usage: ObjectPersistence;
+  readonly usage: BlockValuePersistence;
   /** Collects the errors that can be found without evaluation, such as a missing required argument. */
   readonly problems: Diagnostic[];
 }

@@ -5,15 +5,15 @@ import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { undeclaredReferenceError, unknownInstanceError } from "../names/reference-errors.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
-import type { ResourceAccess, ResourceValues } from "./resource-values.ts";
+import type { RecordedResourceReference, ResourceValueReader } from "./resource-values.ts";
 
 /** Resolves a reference to a whole resource or to one of its instances, and records the access in `accesses`. */
 export function resolveResource(
-  resources: ResourceValues,
+  resources: ResourceValueReader,
   local: string,
   steps: readonly PathStep[],
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   if (!module.resources.has(local)) return undeclaredReferenceError("resource", local, module.resources);
   const address = inModule(module.address, local);
@@ -31,11 +31,11 @@ export function resolveResource(
 
 /** Resolves `data.TYPE.NAME`. Apart from the `data` prefix, this is the same as resolving a resource reference. */
 export function resolveData(
-  resources: ResourceValues,
+  resources: ResourceValueReader,
   type: string,
   [, ...steps]: readonly PathStep[],
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const [name] = steps;
   if (name === undefined || !("attribute" in name))

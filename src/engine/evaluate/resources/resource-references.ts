@@ -32,7 +32,7 @@ export function findResourceReferences(
   const references = withTriggers(index.resourcesOf(module, expressions));
   if (origin?.role !== "handler")
     return { references, uses: withTriggers(index.valuesOf(module, expressions)), notifiers: [] };
-  const part = (which: HandlerBodySection) =>
+  const part = (which: CompiledHandlerSection) =>
     collectBodyExpressions({
       ...body,
       items: body.items.filter((item) => classifyHandlerItem(item) === which),
@@ -51,7 +51,7 @@ export function findResourceReferences(
  * The parts of a compiled handler. The compiler generates the `triggers` and `when` arguments from the steps that
  * notify the handler (rule C7). `written` stands for everything that the user wrote.
  */
-type HandlerBodySection = "triggers" | "when" | "written";
+type CompiledHandlerSection = "triggers" | "when" | "written";
 
-const classifyHandlerItem = (item: HclBody["items"][number]): HandlerBodySection =>
+const classifyHandlerItem = (item: HclBody["items"][number]): CompiledHandlerSection =>
   item.kind === "attribute" && (item.name === "triggers" || item.name === "when") ? item.name : "written";

@@ -4,7 +4,7 @@ import { dynamicType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
 /** Records that an expression referenced a resource or one of its instances, for dependency tracking. */
-export interface ResourceAccess {
+export interface RecordedResourceReference {
   /** The address of the resource. */
   readonly resource: string;
   /** Whether the expression read all instances or only the instance identified by `key`. */
@@ -15,7 +15,7 @@ export interface ResourceAccess {
 }
 
 /** Gives expressions access to resource attributes during a plan or an apply. */
-export interface ResourceValues {
+export interface ResourceValueReader {
   /**
    * Returns whether the resource uses `count`, `for_each` or neither. The result is "unknown" until its instances are
    * determined.
@@ -37,7 +37,7 @@ export interface ResourceValues {
 }
 
 /** Resource values for use before planning, when every resource is unknown. */
-export const unknownResources: ResourceValues = {
+export const unknownResources: ResourceValueReader = {
   shape: () => "unknown",
   instance: () => undefined,
   whole: () => unknownValue(dynamicType),

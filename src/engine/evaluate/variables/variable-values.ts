@@ -15,7 +15,7 @@ import type { ModuleInstance, ParentModuleCall } from "../modules/module-instanc
 import { evaluateInModule, type NamedValueResolver } from "../names/named-values.ts";
 import { undeclaredReferenceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
-import type { ResourceAccess } from "../resources/resource-values.ts";
+import type { RecordedResourceReference } from "../resources/resource-values.ts";
 import { findSubexpression } from "./input-value.ts";
 import { checkVariable, prepareModuleInput } from "./variables.ts";
 
@@ -29,7 +29,7 @@ export function resolveVariable(
   name: string,
   step: PathStep | undefined,
   module: ModuleInstance,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): ReferenceResolution {
   const { variables } = module.configuration;
   const variable = variables.get(name);
@@ -58,7 +58,7 @@ function evaluateVariableEntry(
   { name, type, validations, sensitive, ephemeral }: VariableBlock,
   { module, call, self }: ParentModuleCall,
   step: PathStep | undefined,
-  accesses: ResourceAccess[] | undefined,
+  accesses: RecordedResourceReference[] | undefined,
 ): Value | undefined {
   const expression = call.inputs.get(name);
   if (expression === undefined || type !== undefined || validations.length > 0 || sensitive || ephemeral)
@@ -92,7 +92,7 @@ function evaluateModuleVariable(
   resolver: NamedValueResolver,
   variable: VariableBlock,
   module: ModuleInstance,
-  accesses: ResourceAccess[],
+  accesses: RecordedResourceReference[],
   keep: (value: Value) => void,
 ): Value {
   const { constraints, functions } = resolver.evalContext;

@@ -31,7 +31,7 @@ import { sortTopologically } from "../../graph/topological-sort.ts";
 import {
   decodePlanValue,
   listModuleResources,
-  type PlanValueTrees,
+  type PlanValueWithMasks,
   unknownSchema,
 } from "../../json/plan-values.ts";
 import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
@@ -300,7 +300,7 @@ function decodeBeforeAndAfter(
  * Decodes the before or after value of a change. Attributes that would reveal a sensitive value, such as its digest,
  * are also marked as sensitive, because the engine does not mark them.
  */
-function decodeObject(from: PlanValueTrees, type: string, { schema }: PlanConversionInput): Value {
+function decodeObject(from: PlanValueWithMasks, type: string, { schema }: PlanConversionInput): Value {
   const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
@@ -316,7 +316,7 @@ function buildOutputChange(name: string, change: Json, plan: Json): OutputChange
   const unknown = fieldOf(change, "after_unknown");
   const side = (
     known: Json | undefined,
-    from: Omit<PlanValueTrees, "known">,
+    from: Omit<PlanValueWithMasks, "known">,
     type: Type,
   ): Value | undefined =>
     isAbsent(known) && from.unknown !== true ? undefined : decodePlanValue({ known, ...from }, type);

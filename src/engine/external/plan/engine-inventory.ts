@@ -8,7 +8,7 @@ import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import type { EngineCommandRunner } from "../program/program-runner.ts";
-import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
+import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
 
 /** The groups of each host, keyed by the name of the `circuit` block and then by host name. */
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
@@ -21,7 +21,7 @@ type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly strin
 export async function loadEngineInventory(
   engine: EngineCommandRunner,
   loaded: LoadedConfiguration,
-  options: RunSettings & RunFilterOptions,
+  options: SharedEngineCommandSettings & RunFilterOptions,
 ): Promise<Inventory> {
   const { limit = [], exclude = [], statePath } = options;
   const known = getInventory(loaded);

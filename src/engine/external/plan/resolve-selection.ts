@@ -12,9 +12,9 @@ import type { EngineSession } from "../program/engine-session.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
-  type RunSettings,
   readPlanJson,
   runEnginePlan,
+  type SharedEngineCommandSettings,
 } from "../run/plan-and-apply.ts";
 import { noChangeDecision } from "./change-reasons.ts";
 import { loadEngineInventory } from "./engine-inventory.ts";
@@ -25,7 +25,7 @@ import { buildTargets, type TargetAddresses } from "./targets.ts";
 /**
  * The result of matching filters such as `-limit` and `-step` against the instances in the configuration and the state.
  */
-export interface ResolvedSelection {
+export interface ResolvedTargetSelection {
   /** The `-target` addresses to pass to OpenTofu or Terraform, or undefined if the run is not filtered. */
   readonly targets?: TargetAddresses;
   /** The preliminary plan for the whole configuration. It is present only if a filter such as `-limit` is used. */
@@ -44,9 +44,9 @@ export interface ResolvedSelection {
 export async function resolveSelection(
   { attached, engine, file }: EngineSession,
   { loaded }: StaticallyKnownConfiguration,
-  options: RunFilterOptions & RunSettings & Pick<ExternalRunOptions, "mode">,
+  options: RunFilterOptions & SharedEngineCommandSettings & Pick<ExternalRunOptions, "mode">,
   lock: "locked" | "unlocked" = "locked",
-): Promise<ResolvedSelection> {
+): Promise<ResolvedTargetSelection> {
   if (!isSelective(options)) return { problems: [] };
   const mode: Plan["mode"] = options.mode === "destroy" ? "destroy" : "normal";
   const planOptions = { mode, refresh: false, replace: [], targets: undefined };

@@ -9,7 +9,7 @@ import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 
 /** A set of resource instances that contain sensitive values, identified by their attribute values. */
-export interface SecretObjects {
+export interface SensitiveInstanceSet {
   /**
    * Records that an object contains sensitive values.
    *
@@ -29,7 +29,7 @@ export interface SecretObjects {
  * passing them in. Instances are matched by value, so false positives are possible, but they only cause extra output to
  * be hidden.
  */
-export function createSecretObjects(): SecretObjects {
+export function createSecretObjects(): SensitiveInstanceSet {
   const existing = new Set<string>();
   /** The objects to be created, grouped by type and host. Each group is small enough for a linear search. */
   const plannedCreations = new Map<string, Value[]>();

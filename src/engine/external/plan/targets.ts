@@ -15,8 +15,8 @@ import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
-import type { Plan, PlannedChange, SelectionCoverage } from "../../plan.ts";
-import type { StoredResources } from "../../select/selectable-resources.ts";
+import type { Plan, PlannedChange, SelectedStepAndHostCounts } from "../../plan.ts";
+import type { StateResourcesByAddress } from "../../select/selectable-resources.ts";
 import { createSelection } from "../../select/selection.ts";
 import {
   isSelective,
@@ -49,7 +49,7 @@ export interface TargetAddresses {
    * Describes how much of the configuration filters such as `-limit` and `-step` select. It is undefined if only data
    * sources are targeted.
    */
-  readonly coverage?: SelectionCoverage | undefined;
+  readonly coverage?: SelectedStepAndHostCounts | undefined;
   /** Errors in the command-line filters, such as a `-step` name that does not exist. */
   readonly problems: readonly Diagnostic[];
 }
@@ -71,7 +71,7 @@ export function buildTargets(
     return { ...emptyTargets, problems: [dataSourceFilterError] };
   const isDirect = (address: string): boolean => isTargeted(address, direct);
   if (!isSelective(rest)) return { targets: direct, includes: isDirect, problems: [] };
-  const stored: StoredResources = {
+  const stored: StateResourcesByAddress = {
     resources: new Map(instances.map(({ resource }) => [resource, { instances: new Map() }])),
   };
   const selection = createSelection(rest, options.configured, stored, options.mode, options.inventory);

@@ -25,7 +25,7 @@ export type JsonDiagnosticParser = (json: Json) => Diagnostic;
  * Callbacks that recover details of the Conn3x provider's diagnostics that are lost when OpenTofu or Terraform relays
  * them.
  */
-export interface ProviderDiagnosticLookups {
+export interface DiagnosticRecoveryCallbacks {
   /** Checks whether a diagnostic applies to a whole host. Such a diagnostic is reported without an instance address. */
   readonly isHostDiagnostic?: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields?: ExtraDiagnosticFieldsLookup;
@@ -38,7 +38,7 @@ export interface ProviderDiagnosticLookups {
 export function createDiagnosticReader(
   configuration: Configuration,
   subjects: InstanceIdentityResolver,
-  { isHostDiagnostic, findUnsentFields }: ProviderDiagnosticLookups = {},
+  { isHostDiagnostic, findUnsentFields }: DiagnosticRecoveryCallbacks = {},
 ): JsonDiagnosticParser {
   const all = [...walkConfigurations(configuration)];
   const declared = new Map(

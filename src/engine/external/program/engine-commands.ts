@@ -5,12 +5,12 @@ import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
 import { createSubjectResolver } from "../plan/instance-identities.ts";
 import { mergeJournal } from "../state/external-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
-import type { EngineProgram } from "./engine-executable.ts";
+import type { EngineExecutable } from "./engine-executable.ts";
 import { parseJsonOutput } from "./engine-process.ts";
 import {
   type EngineSession,
+  type EngineSessionCommandOptions,
   type EngineSessionOptions,
-  type EngineSessionSetup,
   openSession,
 } from "./engine-session.ts";
 import {
@@ -30,7 +30,7 @@ import { parseEngineErrors } from "./stderr-parser.ts";
 export async function prepareEngine(
   options: EngineSessionOptions,
   initOptions: readonly string[],
-): Promise<{ readonly program?: EngineProgram; readonly diagnostics: readonly Diagnostic[] }> {
+): Promise<{ readonly program?: EngineExecutable; readonly diagnostics: readonly Diagnostic[] }> {
   const use = { ...compileFirst(options.configuration), reads: false, isInit: true };
   const opened = await openSession(options, use);
   if (opened.session === undefined) return { diagnostics: opened.problems };
@@ -82,7 +82,7 @@ export interface StateCommand {
 }
 
 /** The result of an engine command. */
-export interface EngineOutput {
+export interface EngineCommandOutput {
   /** The command's standard output. */
   readonly output: string;
   readonly diagnostics: readonly Diagnostic[];
@@ -95,7 +95,7 @@ export interface EngineOutput {
 export function changeEngineState(
   options: EngineSessionOptions,
   { subcommand: words, args, input, lockTimeout }: StateCommand,
-): Promise<EngineOutput> {
+): Promise<EngineCommandOutput> {
   const { configuration, statePath } = options;
   const prepare = needsInitialising(configuration)
     ? createPrepareStep({ configuration, statePath, lockTimeout })
@@ -110,7 +110,7 @@ export function changeEngineState(
  * Runs `force-unlock` with OpenTofu or Terraform, without a confirmation prompt. Unlike other state commands, it does
  * not first recover the unsaved changes of a killed run, because that requires the lock.
  */
-export function unlockEngineState(options: EngineSessionOptions, id: string): Promise<EngineOutput> {
+export function unlockEngineState(options: EngineSessionOptions, id: string): Promise<EngineCommandOutput> {
   const { configuration } = options;
   const prepare = needsInitialising(configuration) ? () => writeCompiledFiles(configuration) : undefined;
   return runInSession(options, prepare, ["force-unlock", "-force", id]);
@@ -118,10 +118,10 @@ export function unlockEngineState(options: EngineSessionOptions, id: string): Pr
 
 async function runInSession(
   options: EngineSessionOptions,
-  prepare: EngineSessionSetup["prepare"],
+  prepare: EngineSessionCommandOptions["prepare"],
   command: readonly string[],
   input?: string,
-): Promise<EngineOutput> {
+): Promise<EngineCommandOutput> {
   const opened = await openSession(options, { ...(prepare && { prepare }), reads: false });
   if (opened.session === undefined) return { output: "", diagnostics: opened.problems };
   const { session } = opened;

@@ -4,7 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { isProgramMissing, runProgramSync } from "../../../platform/process/start.ts";
 
-export interface EngineProgram {
+export interface EngineExecutable {
   /** The name or path that is used to start the program. */
   readonly path: string;
   /** The product name to use in messages. */
@@ -28,7 +28,7 @@ const minimumVersions: Readonly<Record<EngineProductName, readonly [number, numb
  */
 export function findProgram(
   engine: string,
-): { readonly program: EngineProgram } | { readonly problem: Diagnostic } {
+): { readonly program: EngineExecutable } | { readonly problem: Diagnostic } {
   // Disable Terraform's online update check, which would delay the command. `version` does not need any providers.
   const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
   const queryVersion = () =>

@@ -11,10 +11,10 @@ import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { type JsonSelection, parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
-import type { EngineProgram } from "./engine-executable.ts";
+import type { EngineExecutable } from "./engine-executable.ts";
 
 export interface EngineCommand {
-  readonly program: EngineProgram;
+  readonly program: EngineExecutable;
   readonly args: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
   /** The text to write to the command's standard input. Defaults to no input. */
@@ -117,7 +117,7 @@ export function runEngine({
  * @returns the exit status, as described in {@link ProcessResult}
  */
 export function runOnTerminal(
-  { path }: EngineProgram,
+  { path }: EngineExecutable,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<number> {
@@ -136,7 +136,7 @@ export function runOnTerminal(
  *   too long
  */
 function spawnEngine(
-  { path }: EngineProgram,
+  { path }: EngineExecutable,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): (ChildProcess & { readonly stdout: Readable; readonly stderr: Readable }) | Error {

@@ -12,10 +12,10 @@ import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { readStateText } from "../state/external-state.ts";
-import type { ImportLoginInput } from "../state/import-logins.ts";
+import type { ImportSshLookupInput } from "../state/import-logins.ts";
 import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
-import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
-import { type EngineProgram, findProgram } from "./engine-executable.ts";
+import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
+import { type EngineExecutable, findProgram } from "./engine-executable.ts";
 import { initialise, needsInitialising } from "./prepare-working-directory.ts";
 import { createProgramRunner, type EngineCommandRunner } from "./program-runner.ts";
 
@@ -49,7 +49,7 @@ export type OpenEngineSessionResult =
   | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** Command-specific options for setting up OpenTofu or Terraform. */
-export interface EngineSessionSetup {
+export interface EngineSessionCommandOptions {
   /**
    * Prepares the working directory after the executable has been found. If it returns errors, the command is aborted.
    */
@@ -60,7 +60,7 @@ export interface EngineSessionSetup {
    */
   readonly reads: boolean;
   /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
-  readonly logins?: RefreshLoginResolverFactory;
+  readonly logins?: RefreshSshResolverFactory;
   /**
    * Details that the provider recorded earlier, such as the reasons for the changes in a saved plan. New records are
    * added to it.
@@ -69,7 +69,7 @@ export interface EngineSessionSetup {
   /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
   readonly isInit?: boolean;
   /** Returns the resources to import and the SSH connection settings for their hosts. */
-  readonly imports?: () => ImportLoginInput;
+  readonly imports?: () => ImportSshLookupInput;
 }
 
 /**
@@ -99,7 +99,7 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
  */
 export async function openSession(
   options: EngineSessionOptions,
-  setup: EngineSessionSetup,
+  setup: EngineSessionCommandOptions,
 ): Promise<OpenEngineSessionResult> {
   const { configuration, engine, sessions, signal, forceSignal } = options;
   keepHeapSmallWhileWaiting();
@@ -153,7 +153,7 @@ export async function openSession(
  * fails, the refresh still works but is slower.
  */
 async function preloadStoredInstances(
-  program: EngineProgram,
+  program: EngineExecutable,
   { statePath, signal, forceSignal }: EngineSessionOptions,
 ): Promise<readonly EngineStateInstance[]> {
   const { text = "" } = await readStateText({ program, statePath, signal, forceSignal });

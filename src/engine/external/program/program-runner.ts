@@ -10,13 +10,13 @@ import type { ExtraDiagnosticFieldsLookup } from "../provider/diagnostic-codes.t
 import { createJsonOutputParser, type JsonOutputParser } from "../run/json-output-parser.ts";
 import { rescueState } from "../run/recover-unsaved-state.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
-import { type EngineProgram, engineEnvironment, queryEnvironment } from "./engine-executable.ts";
+import { type EngineExecutable, engineEnvironment, queryEnvironment } from "./engine-executable.ts";
 import { type ProcessResult, runEngine } from "./engine-process.ts";
 import { stripErrorFormatting } from "./stderr-parser.ts";
 
 /** Runs the OpenTofu or Terraform subcommands, such as `plan` and `show`, that one Conn3x command needs. */
 export interface EngineCommandRunner {
-  readonly program: EngineProgram;
+  readonly program: EngineExecutable;
   /** The environment variables for the engine's commands. */
   readonly environment: NodeJS.ProcessEnv;
   /**
@@ -39,7 +39,7 @@ export interface StreamedCommandResult extends Pick<JsonOutputParser, "diagnosti
 }
 
 export interface EngineCommandRunnerOptions {
-  readonly program: EngineProgram;
+  readonly program: EngineExecutable;
   readonly configuration: Configuration;
   /** The environment variables (`TF_REATTACH_PROVIDERS`) that point the engine to the running Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
@@ -98,7 +98,7 @@ export function createProgramRunner({
  * Returns an error if the engine failed without reporting a JSON error. The detail includes any unstructured output.
  */
 function diagnoseUnreportedFailure(
-  program: EngineProgram,
+  program: EngineExecutable,
   [command]: readonly string[],
   { status, stderr }: ProcessResult,
   { diagnostics, unparsedLines: other }: JsonOutputParser,

@@ -14,9 +14,9 @@ import {
 } from "../../../core/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
-import { type ImportLoginInput, withImportLogins } from "../state/import-logins.ts";
+import { type ImportSshLookupInput, withImportLogins } from "../state/import-logins.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
+import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
 import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderSideChannel } from "./provider-side-channel.ts";
@@ -50,13 +50,13 @@ export interface ProviderAttachOptions {
   /** The instances in the state. They are used to batch the refresh into one round trip per host. */
   readonly stored: Promise<readonly EngineStateInstance[]>;
   /** Looks up the SSH settings for refreshing each instance. By default, the settings stored in the state are used. */
-  readonly logins?: RefreshLoginResolverFactory | undefined;
+  readonly logins?: RefreshSshResolverFactory | undefined;
   /**
    * An existing record of provider calls to add to, such as the record from a saved plan. Defaults to an empty record.
    */
   readonly log?: ProviderSideChannel | undefined;
   /** Returns the objects to import and the SSH settings of their hosts. */
-  readonly imports?: (() => ImportLoginInput) | undefined;
+  readonly imports?: (() => ImportSshLookupInput) | undefined;
 }
 
 /**

@@ -13,7 +13,7 @@ import { schemaType } from "../../../values/schema/schema.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { RefreshLoginResolverFactory } from "../state/stored-logins.ts";
+import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
 import { withPrefetch } from "./prefetch.ts";
 
 const type = "conn3x_file";
@@ -114,7 +114,7 @@ test("reports a failed prefetch only to the read that requests that instance", a
 
 describe("a configured login", () => {
   const login = (user: string): Value => fromPlain({ user }, objectOf({ user: stringType }));
-  const configured: RefreshLoginResolverFactory = () => (one) =>
+  const configured: RefreshSshResolverFactory = () => (one) =>
     one.key === "a" ? { login: login("new") } : one.key === "b" ? { login: login("new"), moved } : undefined;
   const moved = warningDiagnostic("host-address-changed", "Host address changed", "b was elsewhere.");
 

@@ -10,7 +10,7 @@ import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { ConfiguredLoginOverride, RefreshLoginResolverFactory } from "../state/stored-logins.ts";
+import type { ConfiguredSshOverride, RefreshSshResolverFactory } from "../state/stored-logins.ts";
 
 /**
  * Wraps a provider so that the first read for a host also prefetches every other resource on that host.
@@ -21,7 +21,7 @@ import type { ConfiguredLoginOverride, RefreshLoginResolverFactory } from "../st
 export function withPrefetch(
   provider: Provider,
   stored: Promise<readonly EngineStateInstance[]>,
-  logins: RefreshLoginResolverFactory = () => () => undefined,
+  logins: RefreshSshResolverFactory = () => () => undefined,
 ): Provider {
   let index: Promise<PrefetchGroupLookup> | undefined;
   const responses = new Map<string, Promise<ReadResponse>>();
@@ -57,7 +57,7 @@ export function withPrefetch(
 async function readWithLogin(
   provider: Provider,
   request: ReadRequest,
-  stored: ConfiguredLoginOverride | undefined,
+  stored: ConfiguredSshOverride | undefined,
 ): Promise<ReadResponse> {
   if (stored === undefined) return provider.readResource(request);
   const response = await provider.readResource({ ...request, login: stored.login });
@@ -68,7 +68,7 @@ async function readWithLogin(
   return { ...response, diagnostics: [...reported, stored.moved] };
 }
 
-interface PrefetchRead {
+interface ResourcePrefetchRequest {
   readonly key: string;
   readonly request: ReadRequest;
 }
@@ -80,19 +80,19 @@ interface PrefetchGroupLookup {
    */
   readonly groups: ReadonlyMap<string, string>;
   /** The read requests that have not been sent yet, grouped by provider configuration and host. */
-  readonly members: Map<string, readonly PrefetchRead[]>;
+  readonly members: Map<string, readonly ResourcePrefetchRequest[]>;
   /** The configured SSH settings that override outdated ones in the state, keyed by read request. */
-  readonly logins: ReadonlyMap<string, ConfiguredLoginOverride>;
+  readonly logins: ReadonlyMap<string, ConfiguredSshOverride>;
 }
 
 function buildPrefetchIndex(
   provider: Provider,
   instances: readonly EngineStateInstance[],
-  readLogins: RefreshLoginResolverFactory,
+  readLogins: RefreshSshResolverFactory,
 ): PrefetchGroupLookup {
   const groups = new Map<string, string>();
-  const members = new Map<string, PrefetchRead[]>();
-  const logins = new Map<string, ConfiguredLoginOverride>();
+  const members = new Map<string, ResourcePrefetchRequest[]>();
+  const logins = new Map<string, ConfiguredSshOverride>();
   const resolveLogin = readLogins(instances);
   for (const stored of instances) {
     if (!provider.schema.resources.has(stored.type)) continue;

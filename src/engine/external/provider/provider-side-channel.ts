@@ -8,7 +8,7 @@
 
 import {
   adoptionKeys,
-  type Differences,
+  type DriftDescriptionsByAttribute,
   enforcedSettings,
   type PlannedInstance,
   type Provider,
@@ -24,7 +24,7 @@ import { valueKey } from "../../../values/value-key.ts";
 import type { PlannedChange } from "../../plan.ts";
 import {
   deserializeDecision,
-  type SerializedDecision,
+  type SerializedPlannedAction,
   serializeDecision,
 } from "../../saved/serialize-decision.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
@@ -96,7 +96,7 @@ export interface ProviderSideChannel {
    * Returns the settings and names used to detect whether two resources manage the same object. Returns undefined if
    * the resource was not planned.
    */
-  desiredObject(type: string, planned: Value): DesiredObject | undefined;
+  desiredObject(type: string, planned: Value): DesiredObjectSettings | undefined;
   /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
   /** Returns the recorded data that must be stored in a saved plan file, as JSON-serialisable values. */
@@ -107,7 +107,7 @@ export interface ProviderSideChannel {
  * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
  * the same object.
  */
-export type DesiredObject = Pick<PlannedInstance, "wanted" | "realNames">;
+export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames">;
 
 /**
  * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply
@@ -117,12 +117,12 @@ export interface SavedSideChannelData {
   readonly decisions: readonly {
     readonly prior: string;
     readonly planned: string;
-    readonly decision: SerializedDecision;
+    readonly decision: SerializedPlannedAction;
   }[];
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
-  readonly differences?: readonly (readonly [object: string, differences: Differences])[];
+  readonly differences?: readonly (readonly [object: string, differences: DriftDescriptionsByAttribute])[];
 }
 
 interface RecordedPlanDecision {
@@ -153,7 +153,7 @@ export function createProviderLog(
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
   const secrets = createSecretObjects();
-  const wants = new Map<string, DesiredObject>();
+  const wants = new Map<string, DesiredObjectSettings>();
   const realNames = new Map<string, RealNames>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;

@@ -14,7 +14,7 @@ import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
-import type { PlanApplyRun } from "../../run.ts";
+import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
 import { loadEngineInventory } from "../plan/engine-inventory.ts";
@@ -23,7 +23,7 @@ import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import {
   checkUnselectedRemovals,
   listUnselectedInstances,
-  type ResolvedSelection,
+  type ResolvedTargetSelection,
   resolveSelection,
 } from "../plan/resolve-selection.ts";
 import { keepSharedObjects } from "../plan/shared-objects.ts";
@@ -32,7 +32,7 @@ import { checkPlanWithinSelection } from "../plan/targets.ts";
 import { type EngineSession, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { createImportSource, type ImportLoginInput } from "../state/import-logins.ts";
+import { createImportSource, type ImportSshLookupInput } from "../state/import-logins.ts";
 import { handleGoneHosts } from "../state/removed-hosts.ts";
 import { createReadLoginResolver } from "../state/stored-logins.ts";
 import { applyRollout } from "./apply-rollout.ts";
@@ -51,9 +51,9 @@ import { splitIntoStages } from "./rollout.ts";
  * Starts a run: writes the generated OpenTofu configuration, starts the provider and runs `plan`. Problems with the
  * engine, the configuration, the state or a host are returned as diagnostics instead of being thrown.
  */
-export async function startExternalRun(options: ExternalRunOptions): Promise<PlanApplyRun> {
+export async function startExternalRun(options: ExternalRunOptions): Promise<RunAwaitingApply> {
   const known = lazyKnownConfiguration(options.configuration, options.inputs);
-  const imports = (): ImportLoginInput => {
+  const imports = (): ImportSshLookupInput => {
     const { loaded } = known();
     // Errors in import blocks are discarded here because the engine reports them.
     return createImportSource(evaluateImportTargets(loaded, new DiagnosticCollector(), "passed"), loaded);
@@ -72,7 +72,7 @@ async function planInSession(
   session: EngineSession,
   options: ExternalRunOptions,
   known: StaticallyKnownConfiguration,
-): Promise<PlanApplyRun> {
+): Promise<RunAwaitingApply> {
   const { mode, refresh, replace = [], events } = options;
   const { engine } = session;
   const { log } = session.attached;
@@ -127,7 +127,7 @@ async function planInSession(
  */
 function checkAndNarrowPlan(
   fullPlan: Plan,
-  { targets, fullPlan: everything }: ResolvedSelection,
+  { targets, fullPlan: everything }: ResolvedTargetSelection,
   options: ExternalRunOptions,
   loaded: LoadedConfiguration,
   log: ProviderSideChannel,

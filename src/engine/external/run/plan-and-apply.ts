@@ -13,7 +13,7 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
-import type { Plan, SelectionCoverage } from "../../plan.ts";
+import type { Plan, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/instance-identities.ts";
@@ -23,7 +23,7 @@ import type { EngineSessionOptions } from "../program/engine-session.ts";
 import type { EngineCommandRunner, StreamedCommandResult } from "../program/program-runner.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { createStoredLoginResolver, type StoredLoginResolver } from "../state/stored-logins.ts";
+import { createStoredLoginResolver, type InstanceSshSettingsResolver } from "../state/stored-logins.ts";
 
 /** The options for one invocation of the engine's `plan`. */
 export interface EnginePlanOptions {
@@ -36,7 +36,7 @@ export interface EnginePlanOptions {
 }
 
 /** The settings that all engine commands in a run share. */
-export interface RunSettings {
+export interface SharedEngineCommandSettings {
   readonly configuration: Configuration;
   /**
    * The `-var` and `-var-file` options from the command line. The engine loads variable values from all other sources
@@ -60,7 +60,7 @@ export async function runEnginePlan(
   engine: EngineCommandRunner,
   file: string,
   planOptions: EnginePlanOptions,
-  settings: RunSettings,
+  settings: SharedEngineCommandSettings,
   events: EventSink,
   lock: "locked" | "unlocked" = "locked",
 ): Promise<StreamedCommandResult> {
@@ -114,14 +114,16 @@ function targetArguments(
 }
 
 /** Returns the `-var` and `-var-file` arguments for an engine command. */
-export const variableArguments = ({ variables }: Pick<RunSettings, "variables">): readonly string[] =>
+export const variableArguments = ({
+  variables,
+}: Pick<SharedEngineCommandSettings, "variables">): readonly string[] =>
   variables.map(({ name, value }) => `-${name}=${value}`);
 
 /** Runs the engine's `apply` on a plan file and streams its events. */
 export const runEngineApply = (
   engine: EngineCommandRunner,
   file: string,
-  settings: RunSettings,
+  settings: SharedEngineCommandSettings,
   events: EventSink,
 ): Promise<StreamedCommandResult> =>
   engine.stream(
@@ -140,12 +142,16 @@ export const runEngineApply = (
  * Returns the `-var` arguments for `apply`. They are needed only if a variable is ephemeral, because plan files do not
  * store ephemeral values. Repeating the other variables is harmless as long as they match the plan.
  */
-const ephemeralVariableArguments = (settings: RunSettings): readonly string[] =>
+const ephemeralVariableArguments = (settings: SharedEngineCommandSettings): readonly string[] =>
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
     ? variableArguments(settings)
     : [];
 
-const commonArguments = ({ statePath, lockTimeout, parallelism }: RunSettings): readonly string[] => [
+const commonArguments = ({
+  statePath,
+  lockTimeout,
+  parallelism,
+}: SharedEngineCommandSettings): readonly string[] => [
   `-lock-timeout=${lockTimeout}ms`,
   `-parallelism=${parallelism}`,
   ...(statePath === undefined ? [] : [`-state=${statePath}`]),
@@ -183,7 +189,7 @@ export async function readPlanJson(
 export interface PlanMetadata {
   readonly mode: Plan["mode"];
   readonly isPartial: boolean;
-  readonly coverage?: SelectionCoverage | undefined;
+  readonly coverage?: SelectedStepAndHostCounts | undefined;
   readonly refresh: boolean;
   /** The diagnostics that were reported during planning. */
   readonly diagnostics: readonly Diagnostic[];
@@ -244,7 +250,7 @@ function hideSensitiveOutput(changes: Plan["changes"], log: ProviderSideChannel)
 function recordDeletionLogins(
   { changes }: Plan,
   log: ProviderSideChannel,
-  logins: StoredLoginResolver,
+  logins: InstanceSshSettingsResolver,
 ): void {
   for (const change of changes) {
     const { type, key, decision, before } = change;
@@ -297,7 +303,10 @@ function markUnreadInstances(
 }
 
 /** The options for a plan and apply that use OpenTofu or Terraform instead of the embedded engine. */
-export interface ExternalRunOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
+export interface ExternalRunOptions
+  extends EngineSessionOptions,
+    SharedEngineCommandSettings,
+    RunFilterOptions {
   /**
    * The input variable values, lowest precedence first. Conn3x needs them to evaluate host lists and batch sizes
    * itself.

@@ -1,5 +1,5 @@
 /**
- * @module Creates {@link PlanApplyRun} objects for two cases: a plan that is applied with a single `apply` command, and
+ * @module Creates {@link RunAwaitingApply} objects for two cases: a plan that is applied with a single `apply` command, and
  * a failed plan that cannot be applied.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -8,7 +8,7 @@ import { withLateReads } from "../../apply/retry-failed-reads.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
-import type { PlanApplyRun } from "../../run.ts";
+import type { RunAwaitingApply } from "../../run.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
@@ -25,7 +25,7 @@ export function createSinglePassRun(
   file: string,
   plan: Plan,
   loaded: LoadedConfiguration,
-): PlanApplyRun {
+): RunAwaitingApply {
   return {
     plan,
     diagnostics: plan.diagnostics,
@@ -48,7 +48,7 @@ export function createSinglePassRun(
 export async function createRunWithoutPlan(
   diagnostics: readonly Diagnostic[],
   session?: Pick<EngineSession, "close">,
-): Promise<PlanApplyRun> {
+): Promise<RunAwaitingApply> {
   await session?.close();
   return {
     plan: undefined,
@@ -63,8 +63,8 @@ export async function createRunWithoutPlan(
  */
 export async function closeOnFailure(
   session: Pick<EngineSession, "close">,
-  work: () => Promise<PlanApplyRun>,
-): Promise<PlanApplyRun> {
+  work: () => Promise<RunAwaitingApply>,
+): Promise<RunAwaitingApply> {
   try {
     return await work();
   } catch (error) {

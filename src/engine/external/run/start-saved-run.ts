@@ -1,7 +1,7 @@
 /** @module Starts a run that applies a saved plan file without planning again. */
 
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
-import type { PlanApplyRun } from "../../run.ts";
+import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { keepSharedObjects } from "../plan/shared-objects.ts";
@@ -21,9 +21,9 @@ import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./pla
  * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or the plug-ins have
  * changed.
  *
- * @param path a plan file that was written by {@link PlanApplyRun.save} or by the engine itself
+ * @param path a plan file that was written by {@link RunAwaitingApply.save} or by the engine itself
  */
-export async function startSavedRun(options: ExternalRunOptions, path: string): Promise<PlanApplyRun> {
+export async function startSavedRun(options: ExternalRunOptions, path: string): Promise<RunAwaitingApply> {
   const { facts, problem } = await readEnginePlan(path);
   if (problem !== undefined) return createRunWithoutPlan([problem]);
   if (facts?.plugins !== undefined && facts.plugins !== pluginChecksums())

@@ -4,9 +4,11 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
-import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
+import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
 
-export interface ExternalConsoleOptions extends EngineSessionOptions, Omit<RunSettings, "parallelism"> {
+export interface ExternalConsoleOptions
+  extends EngineSessionOptions,
+    Omit<SharedEngineCommandSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }

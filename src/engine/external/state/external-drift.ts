@@ -23,24 +23,27 @@ import { createSubjectResolver, type InstanceIdentityResolver } from "../plan/in
 import { resolveSelection } from "../plan/resolve-selection.ts";
 import { lazyKnownConfiguration } from "../plan/static-configuration.ts";
 import type { TargetAddresses } from "../plan/targets.ts";
-import type { EngineProgram } from "../program/engine-executable.ts";
+import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { writeCompiledFiles } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { type RunSettings, runEnginePlan } from "../run/plan-and-apply.ts";
+import { runEnginePlan, type SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 import { findBackendWithJournal, readStateText } from "./external-state.ts";
 import { type EngineStateInstance, parseStateInstances } from "./state-instances.ts";
 import {
   createMoveResolver,
   createReadLoginResolver,
-  type RefreshLoginResolverFactory,
+  type RefreshSshResolverFactory,
 } from "./stored-logins.ts";
 
 /**
  * The options for drift detection. Filters such as `-limit` restrict it to the matching instances and their
  * dependencies.
  */
-export interface ExternalDriftOptions extends EngineSessionOptions, RunSettings, RunFilterOptions {
+export interface ExternalDriftOptions
+  extends EngineSessionOptions,
+    SharedEngineCommandSettings,
+    RunFilterOptions {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }
@@ -64,7 +67,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
   const log = createProviderLog();
   const reads = new Map<string, Value>();
   const known = lazyKnownConfiguration(configuration, options.inputs);
-  const logins: RefreshLoginResolverFactory = (stored) =>
+  const logins: RefreshSshResolverFactory = (stored) =>
     createReadLoginResolver(known().loaded, false)(stored);
   const setup = { prepare, reads: true, logins, log: withReadRecording(log, reads) };
   const { session, problems } = await openSession(options, setup);
@@ -139,7 +142,7 @@ type StoredInstancesResult =
  * would look like "no drift".
  */
 async function readStoredInstances(
-  program: EngineProgram,
+  program: EngineExecutable,
   { statePath, signal, forceSignal }: EngineSessionOptions,
 ): Promise<StoredInstancesResult> {
   const { text, problem: unread } = await readStateText({ program, statePath, signal, forceSignal });

@@ -11,14 +11,16 @@ import type { ImportTarget } from "../../plan/stored/imports.ts";
 import { isConn3xType } from "../plan/instance-identities.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { commandFailureErrors } from "../program/engine-commands.ts";
-import type { EngineProgram } from "../program/engine-executable.ts";
+import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
+import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
 import { createImportSource } from "./import-logins.ts";
 
-export interface ExternalImportOptions extends EngineSessionOptions, Omit<RunSettings, "parallelism"> {
+export interface ExternalImportOptions
+  extends EngineSessionOptions,
+    Omit<SharedEngineCommandSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
   /** The address to import to, such as `conn3x_file.web__config["web1"]`. */
@@ -91,7 +93,7 @@ function createImportRecorder() {
   return { log: { ...log, watch }, warnings, isAsked: () => requested };
 }
 
-const nothingImportedError = ({ product, path }: EngineProgram): Diagnostic =>
+const nothingImportedError = ({ product, path }: EngineExecutable): Diagnostic =>
   errorDiagnostic(
     "engine-import-failed",
     `${product} did not import the object`,

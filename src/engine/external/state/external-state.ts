@@ -10,15 +10,15 @@ import { resolveConfiguredBackend } from "../../state/backend/configured-backend
 import { fileBackend } from "../../state/file-backend.ts";
 import { openStore } from "../../state/open-store.ts";
 import { readState } from "../../state/read-state.ts";
-import type { UnlockedStateReadResult } from "../../state/read-without-lock.ts";
+import type { ReadStateWithoutLockResult } from "../../state/read-without-lock.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { readTextIfExists } from "../../state/state-file-text.ts";
-import { type EngineProgram, findProgram, queryEnvironment } from "../program/engine-executable.ts";
+import { type EngineExecutable, findProgram, queryEnvironment } from "../program/engine-executable.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 
-export interface EngineStateSource {
-  readonly program: EngineProgram;
+export interface StatePullOptions {
+  readonly program: EngineExecutable;
   /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -35,7 +35,7 @@ export async function readStateText({
   statePath,
   signal,
   forceSignal,
-}: EngineStateSource): Promise<StatePullResult> {
+}: StatePullOptions): Promise<StatePullResult> {
   if (statePath !== undefined) return readStateFileText(statePath);
   const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, forceSignal };
   const pulled = await runEngine(command);
@@ -63,7 +63,7 @@ async function readStateFileText(path: string): Promise<StatePullResult> {
  *
  * @param engine `tofu`, `terraform` or the path of either program
  */
-export async function pullState(engine: string): Promise<UnlockedStateReadResult> {
+export async function pullState(engine: string): Promise<ReadStateWithoutLockResult> {
   const found = findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;
@@ -73,7 +73,7 @@ export async function pullState(engine: string): Promise<UnlockedStateReadResult
   return state === undefined ? { problem } : { file: state };
 }
 
-export interface JournalLocation {
+export interface RecoveryJournalLocation {
   readonly configuration: Pick<Configuration, "backend" | "incomplete">;
   /** The path of the state file, or undefined to use the configured backend. */
   readonly statePath: string | undefined;
@@ -86,7 +86,7 @@ export interface JournalLocation {
 export async function findBackendWithJournal({
   configuration,
   statePath,
-}: JournalLocation): Promise<StateBackend | undefined> {
+}: RecoveryJournalLocation): Promise<StateBackend | undefined> {
   const backend =
     statePath === undefined
       ? (await resolveConfiguredBackend(configuration, process.env)).usable
@@ -103,7 +103,10 @@ const statePullError = (path: string, stderr: string): Diagnostic =>
  * @param timeout the time to wait for the state lock, in milliseconds
  * @returns any warnings, and the errors that prevented the merge
  */
-export async function mergeJournal(where: JournalLocation, timeout: number): Promise<readonly Diagnostic[]> {
+export async function mergeJournal(
+  where: RecoveryJournalLocation,
+  timeout: number,
+): Promise<readonly Diagnostic[]> {
   const backend = await findBackendWithJournal(where);
   if (backend === undefined) return [];
   try {

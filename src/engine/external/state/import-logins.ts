@@ -5,19 +5,19 @@
 import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
-import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
+import { createLoginLookup, type SshSettingsLookup } from "../../plan/logins.ts";
 import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
 /** The objects to import and the SSH settings of their hosts. */
-export interface ImportLoginInput {
+export interface ImportSshLookupInput {
   readonly targets: readonly ImportTarget[];
-  readonly logins: LoginLookup;
+  readonly logins: SshSettingsLookup;
 }
 
 export const createImportSource = (
   targets: readonly ImportTarget[],
   loaded: LoadedConfiguration,
-): ImportLoginInput => ({
+): ImportSshLookupInput => ({
   targets,
   logins: createLoginLookup(loaded),
 });
@@ -26,8 +26,8 @@ export const createImportSource = (
  * Wraps a provider so that each import connects with the SSH settings configured for its host.
  * @param source returns the import targets. It is called on the first import, because most runs do not import anything.
  */
-export function withImportLogins(provider: Provider, source: () => ImportLoginInput): Provider {
-  let known: ImportLoginInput | undefined;
+export function withImportLogins(provider: Provider, source: () => ImportSshLookupInput): Provider {
+  let known: ImportSshLookupInput | undefined;
   return {
     ...provider,
     async importResource(type, id) {

@@ -33,7 +33,7 @@ export interface StateInstanceAddress {
 }
 
 /** The SSH settings from the configuration, which override the possibly outdated settings in the state. */
-export interface ConfiguredLoginOverride {
+export interface ConfiguredSshOverride {
   /** The configured `ssh` block, with its sensitive and ephemeral marks removed. */
   readonly login: Value;
   /** The warning to report if the host's address has changed since the object was created. */
@@ -45,10 +45,10 @@ export interface ConfiguredLoginOverride {
  * @param object the instance's attributes in the state, with sensitivity marks removed
  * @returns the settings, or undefined if the settings in the state should be used
  */
-export type StoredLoginResolver = (
+export type InstanceSshSettingsResolver = (
   address: StateInstanceAddress,
   object: Value,
-) => ConfiguredLoginOverride | undefined;
+) => ConfiguredSshOverride | undefined;
 
 /**
  * Creates a function that looks up the currently configured SSH settings for a resource instance in the state.
@@ -58,7 +58,7 @@ export type StoredLoginResolver = (
 export function createStoredLoginResolver(
   loaded: LoadedConfiguration,
   isDestroy: boolean,
-): StoredLoginResolver {
+): InstanceSshSettingsResolver {
   const logins = createLoginLookup(loaded);
   const share = createValueInterner();
   return ({ resource, key }, object) => {
@@ -107,16 +107,16 @@ export function createMoveResolver(
  * A factory that takes all instances in the state and returns a function that looks up the SSH settings for refreshing
  * each one.
  */
-export type RefreshLoginResolverFactory = (
+export type RefreshSshResolverFactory = (
   stored: readonly EngineStateInstance[],
-) => (one: EngineStateInstance, object: Value) => ConfiguredLoginOverride | undefined;
+) => (one: EngineStateInstance, object: Value) => ConfiguredSshOverride | undefined;
 
 /**
  * Creates the lookup for the SSH settings that a refresh uses. It applies `moved` blocks first, so that renamed
  * instances are found in the configuration.
  */
 export const createReadLoginResolver =
-  (loaded: LoadedConfiguration, isDestroy: boolean): RefreshLoginResolverFactory =>
+  (loaded: LoadedConfiguration, isDestroy: boolean): RefreshSshResolverFactory =>
   (stored) => {
     const logins = createStoredLoginResolver(loaded, isDestroy);
     const currentAddresses = createMoveResolver(stored, loaded);

@@ -5,7 +5,7 @@
 import type { CustomCondition } from "../../../compiler/index.ts";
 import {
   type Diagnostic,
-  type DiagnosticTitle,
+  type DiagnosticCodeAndSummary,
   errorDiagnostic,
   hasErrors,
 } from "../../../diagnostics/diagnostic.ts";
@@ -26,9 +26,9 @@ export interface UnmetCondition {
 
 /** The diagnostic codes and summaries for failed, invalid and deferred conditions. */
 export interface ConditionDiagnosticTitles {
-  readonly failed: DiagnosticTitle;
-  readonly unclear: DiagnosticTitle;
-  readonly later: DiagnosticTitle;
+  readonly failed: DiagnosticCodeAndSummary;
+  readonly unclear: DiagnosticCodeAndSummary;
+  readonly later: DiagnosticCodeAndSummary;
 }
 
 /** Evaluates conditions and returns those that did not pass, including those whose result is unknown. */

@@ -53,7 +53,7 @@ export function evaluateRefreshChecks(
   return [...found, ...variableCheckResults(scopes, loaded)];
 }
 
-type ObservedInstance = ReturnType<typeof registerObservedInstances>[number];
+type RefreshOnlyInstance = ReturnType<typeof registerObservedInstances>[number];
 
 /**
  * Makes a resource's refreshed values available to expressions, and returns the instances that this run targets.
@@ -82,7 +82,7 @@ function registerObservedInstances(
   });
 }
 
-function checkInstance({ loaded, self, subject, object }: ObservedInstance, scopes: ScopeFactory) {
+function checkInstance({ loaded, self, subject, object }: RefreshOnlyInstance, scopes: ScopeFactory) {
   const { address } = subject;
   const unmet = [
     ...unmetPreconditions(loaded, self, scopes),

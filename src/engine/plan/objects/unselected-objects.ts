@@ -7,13 +7,13 @@ import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import { evaluateInstanceConfig } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning-state.ts";
+import type { PlannerWorkingState } from "../planning-state.ts";
 
 /**
  * Registers the instances that a targeted run excludes with the provider, so that the targeted steps do not delete keys
  * that the excluded steps still manage.
  */
-export function recordUnselected({ selection, refreshed, provider }: PlanningState): void {
+export function recordUnselected({ selection, refreshed, provider }: PlannerWorkingState): void {
   if (!selection.isPartial) return;
   for (const [resource, instances] of refreshed) {
     for (const { subject, type, object, private: priorPrivate } of instances.values()) {
@@ -30,7 +30,7 @@ export function recordUnselected({ selection, refreshed, provider }: PlanningSta
  * @param ending the instances whose objects the plan removes
  */
 export function findUnselectedObjects(
-  { mode, selection, refreshed, unapplied, planned, scopes }: PlanningState,
+  { mode, selection, refreshed, unapplied, planned, scopes }: PlannerWorkingState,
   ending: readonly PlannedInstance[],
 ): readonly ManagedObject[] {
   if (!selection.isPartial) return [];

@@ -5,10 +5,10 @@ import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /** A `removed` block and the path of the module that declares it, such as `["a", "b"]` for `module.a.module.b`. */
-export type DeclaredRemoval = RemovedBlock & { readonly path: readonly string[] };
+export type DeclaredRemovedBlock = RemovedBlock & { readonly path: readonly string[] };
 
 /** Returns the `removed` blocks of a configuration and of all its child modules. */
-export const collectRemovedBlocks = (configuration: Configuration): readonly DeclaredRemoval[] =>
+export const collectRemovedBlocks = (configuration: Configuration): readonly DeclaredRemovedBlock[] =>
   [...walkConfigurations(configuration)].flatMap(({ configuration: { removed }, path }) =>
     removed.map((block) => ({ ...block, path })),
   );
@@ -18,7 +18,7 @@ export const collectRemovedBlocks = (configuration: Configuration): readonly Dec
  * instances.
  */
 export function matchesRemovedBlock(
-  { path, from: { modules, resource } }: DeclaredRemoval,
+  { path, from: { modules, resource } }: DeclaredRemovedBlock,
   { resource: address, key }: Pick<PlannedInstance, "resource" | "key">,
 ): boolean {
   const own = parseAddress(address);

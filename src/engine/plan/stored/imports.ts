@@ -41,7 +41,7 @@ import {
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import { MutableState, type StateInstance } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
-import { createLoginLookup, type LoginLookup } from "../logins.ts";
+import { createLoginLookup, type SshSettingsLookup } from "../logins.ts";
 
 /** An existing object to import, and the instance that will manage it. */
 export interface ImportTarget {
@@ -188,7 +188,7 @@ export async function importIntoState(
 export async function importObject(
   target: ImportTarget,
   loaded: LoadedConfiguration,
-  logins: LoginLookup,
+  logins: SshSettingsLookup,
   provider: Provider,
   problems: DiagnosticCollector,
 ): Promise<StateInstance | undefined> {
@@ -213,7 +213,10 @@ export async function importObject(
  * Returns the SSH connection settings to use for an import. If the import ID includes a host name, that host's settings
  * are used. Otherwise they come from the target instance.
  */
-export function importLogin({ resource, key, id }: ImportTarget, logins: LoginLookup): Value | undefined {
+export function importLogin(
+  { resource, key, id }: ImportTarget,
+  logins: SshSettingsLookup,
+): Value | undefined {
   const own = logins.forInstance(resource, key);
   const named = parseCircuitImportId(id);
   if (named === undefined) return own;
@@ -226,7 +229,7 @@ export function importLogin({ resource, key, id }: ImportTarget, logins: LoginLo
 /** Returns a warning if the imported object is on a different host than the target instance is configured for. */
 export function checkImportHost(
   { resource, key }: ImportTarget,
-  logins: LoginLookup,
+  logins: SshSettingsLookup,
   { state }: ImportedInstance,
 ): Diagnostic | undefined {
   const login = logins.forInstance(resource, key);

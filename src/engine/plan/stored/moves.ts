@@ -15,8 +15,8 @@ import {
   type InstanceKey,
   instanceAddress,
   type ModulePathSegment,
+  type ParsedResourceAddress,
   parseAddress,
-  type ResourceName,
   resourceAddress,
   splitHostKey,
   splitResourceAddress,
@@ -29,7 +29,7 @@ import { MutableState, type StateResource } from "../../state/state.ts";
 /** The old and new address of a moved instance. */
 export interface MovedInstance {
   readonly from: { readonly resource: string; readonly key: InstanceKey };
-  readonly to: ResourceName & { readonly key: InstanceKey };
+  readonly to: ParsedResourceAddress & { readonly key: InstanceKey };
 }
 
 /** The moved instances, indexed by their new address. */
@@ -42,7 +42,7 @@ export interface StateAfterMoves {
 }
 
 /** A `moved` block and the module that contains it. Its addresses are relative to each instance of that module. */
-export interface DeclaredMove extends MovedBlock {
+export interface DeclaredMovedBlock extends MovedBlock {
   /**
    * The path of the module that declares the block, such as `["a", "b"]` for `module.a.module.b`. It is empty for the
    * root module.
@@ -51,7 +51,7 @@ export interface DeclaredMove extends MovedBlock {
 }
 
 /** Returns the `moved` blocks of a configuration and of all its child modules. */
-export const collectMovedBlocks = (configuration: Configuration): readonly DeclaredMove[] =>
+export const collectMovedBlocks = (configuration: Configuration): readonly DeclaredMovedBlock[] =>
   [...walkConfigurations(configuration)].flatMap(({ configuration: { moved }, path }) =>
     moved.map((block) => ({ ...block, path })),
   );
@@ -62,7 +62,7 @@ export const collectMovedBlocks = (configuration: Configuration): readonly Decla
  */
 export function applyMovedBlocks(
   state: MutableState,
-  moved: readonly DeclaredMove[],
+  moved: readonly DeclaredMovedBlock[],
   problems: DiagnosticCollector,
 ): StateAfterMoves {
   let workingState: MutableState | undefined;
@@ -175,7 +175,7 @@ const storedKeys = (resource: StateResource | undefined): ReadonlySet<InstanceKe
  * state.
  */
 function findBlockMoves(
-  block: DeclaredMove,
+  block: DeclaredMovedBlock,
   state: MutableState,
   report: DiagnosticCallback,
 ): readonly MovedInstance[] {
@@ -208,15 +208,20 @@ function findBlockMoves(
  * Checks whether a `moved` block could apply to a resource. This quick check avoids testing every instance of unrelated
  * resources.
  */
-const canMatchResource = ({ from: { resource } }: DeclaredMove, { type, name }: InstanceAddress): boolean =>
-  resource === undefined || (resource.type === type && resource.name === name);
+const canMatchResource = (
+  { from: { resource } }: DeclaredMovedBlock,
+  { type, name }: InstanceAddress,
+): boolean => resource === undefined || (resource.type === type && resource.name === name);
 
 /** Checks whether an address matches the `from` of a `moved` block. */
-export const isMovedFrom = (block: DeclaredMove, address: InstanceAddress): boolean =>
+export const isMovedFrom = (block: DeclaredMovedBlock, address: InstanceAddress): boolean =>
   canMatchResource(block, address) && newAddress(block, address) !== undefined;
 
 /** Checks whether an address matches the `to` of a `moved` block. */
-export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: InstanceAddress): boolean =>
+export const isMovedTo = (
+  { from, to, hosts, ...block }: DeclaredMovedBlock,
+  address: InstanceAddress,
+): boolean =>
   isMovedFrom(
     {
       ...block,
@@ -231,7 +236,7 @@ export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: 
  * Returns the new address that a `moved` block assigns to an instance, or undefined if the block does not apply to it.
  */
 function newAddress(
-  { from, to, path, hosts }: DeclaredMove,
+  { from, to, path, hosts }: DeclaredMovedBlock,
   address: InstanceAddress,
 ): InstanceAddress | undefined {
   const outside = address.modules.slice(0, path.length);

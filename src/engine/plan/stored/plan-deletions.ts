@@ -9,8 +9,8 @@ import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning-state.ts";
-import { collectRemovedBlocks, type DeclaredRemoval, matchesRemovedBlock } from "./declared-removals.ts";
+import type { PlannerWorkingState } from "../planning-state.ts";
+import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./declared-removals.ts";
 import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-delete.ts";
 import type { RefreshedInstance } from "./refresh.ts";
@@ -21,7 +21,7 @@ import { instanceRemovalReason, resourceRemovalReason } from "./removal-reason.t
  * `-target` exclude are skipped. The result is in destroy order.
  */
 export async function planDeletes(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): Promise<readonly PlannedInstance[]> {
   const { loaded, mode, refreshed, provider } = planning;
@@ -60,9 +60,9 @@ export async function planDeletes(
 }
 
 function deleteReason(
-  planning: PlanningState,
+  planning: PlannerWorkingState,
   instance: RefreshedInstance,
-  mode: PlanningState["mode"],
+  mode: PlannerWorkingState["mode"],
 ): Reason {
   if (instance.stored.deposed !== undefined) return { kind: "deposed" };
   return mode === "destroy" ? { kind: "destroy" } : removalReason(planning, instance);
@@ -72,7 +72,10 @@ function deleteReason(
  * Determines why an instance is being deleted: its host was removed from the `hosts` argument, or its resource or
  * `for_each` key was removed from the configuration.
  */
-function removalReason({ loaded, planned }: PlanningState, { resource, subject }: RefreshedInstance): Reason {
+function removalReason(
+  { loaded, planned }: PlannerWorkingState,
+  { resource, subject }: RefreshedInstance,
+): Reason {
   if (!loaded.resources.has(resource)) return resourceRemovalReason(loaded, resource);
   const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
   return instanceRemovalReason(loaded, subject, hostStays);
@@ -84,8 +87,8 @@ function removalReason({ loaded, planned }: PlanningState, { resource, subject }
  * `on_host_gone = "forget"` is set.
  */
 function forgetIfRequested(
-  planning: PlanningState,
-  removed: readonly DeclaredRemoval[],
+  planning: PlannerWorkingState,
+  removed: readonly DeclaredRemovedBlock[],
   instance: PlannedInstance,
   problems: DiagnosticCollector,
 ): PlannedInstance {

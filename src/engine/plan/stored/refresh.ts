@@ -4,12 +4,12 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Differences, Provider, RealNames } from "../../../core/index.ts";
+import type { DriftDescriptionsByAttribute, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
-import type { MarkedPath } from "../../../values/marks.ts";
+import type { ValuePathWithMarks } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
@@ -31,7 +31,7 @@ import type { StateInstance, StateResource } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
 import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
-import type { LoginLookup } from "../logins.ts";
+import type { SshSettingsLookup } from "../logins.ts";
 import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
 import { previousEndpoint } from "./host-address-changes.ts";
 import type { ImportTargetsByAddress } from "./imports.ts";
@@ -54,7 +54,7 @@ export interface RefreshedInstance {
   /** The currently configured `ssh` block for the host, or undefined if it cannot be evaluated before planning. */
   readonly login: Value | undefined;
   /** The sensitive paths of the stored object. */
-  readonly marks: readonly MarkedPath[];
+  readonly marks: readonly ValuePathWithMarks[];
   /** The endpoint at which the object was created, if the host's configured address has changed since then. */
   readonly movedFrom: SshEndpoint | undefined;
   /**
@@ -72,7 +72,7 @@ export interface RefreshedInstance {
    */
   readonly realNames?: RealNames;
   /** Detailed descriptions of the drift that the refresh found, keyed by attribute. */
-  readonly differences?: Differences;
+  readonly differences?: DriftDescriptionsByAttribute;
   /**
    * True if the object no longer exists because its host was rebuilt or replaced by another machine at the same
    * address.
@@ -94,7 +94,7 @@ export interface RefreshOptions {
    * C12).
    */
   readonly reads: (resource: string, subject: InstanceIdentity) => boolean;
-  readonly logins: LoginLookup;
+  readonly logins: SshSettingsLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
   readonly imports?: ImportTargetsByAddress;
   /**
@@ -208,12 +208,12 @@ const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | un
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
     !isDeepStrictEqual(stored.dependencies, configured.dependencies));
 
-const formatMarkedPaths = memoize((marks: readonly MarkedPath[]) =>
+const formatMarkedPaths = memoize((marks: readonly ValuePathWithMarks[]) =>
   marks.map(({ path }) => formatPath(path)),
 );
 
 /** Merges the sensitive paths recorded in the state with those that the schema defines. */
-function storedMarks(sensitive: readonly MarkedPath[], text: string): readonly MarkedPath[] {
+function storedMarks(sensitive: readonly ValuePathWithMarks[], text: string): readonly ValuePathWithMarks[] {
   const stored = readSensitivePaths(text);
   if (stored.length === 0) return sensitive;
   const reported = formatMarkedPaths(sensitive);

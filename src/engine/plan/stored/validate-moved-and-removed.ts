@@ -10,15 +10,15 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type InstanceAddress, parseAddress } from "../../../values/address.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning-state.ts";
+import type { PlannerWorkingState } from "../planning-state.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "./declared-removals.ts";
-import { collectMovedBlocks, type DeclaredMove, isMovedFrom, isMovedTo } from "./moves.ts";
+import { collectMovedBlocks, type DeclaredMovedBlock, isMovedFrom, isMovedTo } from "./moves.ts";
 
 /**
  * Returns one error for each `moved` or `removed` block whose `from` address is still in the configuration. The error
  * names only the first matching instance, because one block can match instances on many hosts.
  */
-export function checkStillConfigured({ loaded, planned }: PlanningState): readonly Diagnostic[] {
+export function checkStillConfigured({ loaded, planned }: PlannerWorkingState): readonly Diagnostic[] {
   const moves = collectMovedBlocks(loaded.configuration);
   const removals = collectRemovedBlocks(loaded.configuration);
   if (moves.length === 0 && removals.length === 0) return [];
@@ -42,8 +42,8 @@ export function checkStillConfigured({ loaded, planned }: PlanningState): readon
  * Unlike OpenTofu and Terraform, Conn3x allows an address that is reused in this way to stay in the configuration.
  */
 const isMovedAway = (
-  block: DeclaredMove,
-  moves: readonly DeclaredMove[],
+  block: DeclaredMovedBlock,
+  moves: readonly DeclaredMovedBlock[],
   address: InstanceAddress,
 ): boolean =>
   isMovedFrom(block, address) && !moves.some((other) => other !== block && isMovedTo(other, address));

@@ -141,13 +141,13 @@ const untrustedStateError = (path: string): Diagnostic =>
   );
 
 /** Whether a backend has never been initialised (`new`) or its settings have changed since `init` (`other`). */
-export type BackendChange = "new" | "other";
+export type BackendReinitReason = "new" | "other";
 
 /** Compares the declared backend with the one that `init` recorded. Returns undefined if they match. */
 export function detectBackendChange(
   record: SavedBackendConfig | undefined,
   { type, block }: BackendDeclaration,
-): BackendChange | undefined {
+): BackendReinitReason | undefined {
   // A local state file can be used without running `init`.
   if (record === undefined) return remoteBackends.has(type) ? "new" : undefined;
   return record.type === type && areSettingsEqual(record.block, block) ? undefined : "other";
@@ -159,7 +159,7 @@ export const areSettingsEqual = (a: BackendSettingValues, b: BackendSettingValue
 const serializeSorted = (settings: BackendSettingValues): string =>
   JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-const initRequiredError = (change: BackendChange, { type }: BackendDeclaration): Diagnostic =>
+const initRequiredError = (change: BackendReinitReason, { type }: BackendDeclaration): Diagnostic =>
   change === "new"
     ? errorDiagnostic(
         "backend-init-required",

@@ -4,7 +4,11 @@
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 import { createHash } from "node:crypto";
-import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCodeAndSummary,
+  errorDiagnostic,
+} from "../../../diagnostics/diagnostic.ts";
 import { formatLockInfo, type LockInfo, parseLockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { insecureConnectionWarning } from "./connection-problem.ts";
@@ -96,7 +100,10 @@ function createHttpServer(settings: HttpSettings): StateServer {
     }
   }
 
-  async function sendUnlock(info: LockInfo, title: DiagnosticTitle): Promise<HttpResponse | undefined> {
+  async function sendUnlock(
+    info: LockInfo,
+    title: DiagnosticCodeAndSummary,
+  ): Promise<HttpResponse | undefined> {
     if (unlock === undefined) return undefined;
     const body = withBodyHeaders(Buffer.from(JSON.stringify(info)));
     return send(settings, { method: unlock.method, url: unlock.address, ...body }, title);
@@ -123,7 +130,7 @@ const withBodyHeaders = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"
 async function send(
   { transport }: HttpSettings,
   request: HttpRequest,
-  title: DiagnosticTitle,
+  title: DiagnosticCodeAndSummary,
 ): Promise<HttpResponse> {
   try {
     return await sendRequest(request, transport);
@@ -169,7 +176,7 @@ const describeLockHolder = (info: Partial<LockInfo> | undefined, address: URL) =
 
 /** Returns the error for an unexpected HTTP status. The response body is omitted because it may contain secrets. */
 function httpStatusError(
-  title: DiagnosticTitle,
+  title: DiagnosticCodeAndSummary,
   address: URL,
   { status, headers }: HttpResponse,
 ): BackendError {

@@ -4,7 +4,11 @@
  * advisory lock on the row's ID, or on an ID derived from the table name until the row exists.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
-import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCodeAndSummary,
+  errorDiagnostic,
+} from "../../../diagnostics/diagnostic.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
 import { insecureConnectionWarning } from "./connection-problem.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
@@ -95,7 +99,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
     return { held: describeLockHolder(await findLockHolder(session, id), name) };
   }
 
-  async function unlock(id: string, title: DiagnosticTitle): Promise<void> {
+  async function unlock(id: string, title: DiagnosticCodeAndSummary): Promise<void> {
     await query("SELECT pg_advisory_unlock($1)", [id], title);
   }
 

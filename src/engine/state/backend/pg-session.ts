@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
-import type { DiagnosticTitle } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
 import { BackendError } from "../state-backend.ts";
 import { describeConnectionError } from "./connection-problem.ts";
 import type { PgSettings } from "./pg-settings.ts";
@@ -23,7 +23,7 @@ export interface PgSession {
   query(
     statement: string,
     values: readonly string[],
-    title: DiagnosticTitle,
+    title: DiagnosticCodeAndSummary,
   ): Promise<readonly QueryResultRow[]>;
   /**
    * Whether the session holds the state lock. If so, queries fail instead of reconnecting, because the lock is lost
@@ -54,7 +54,7 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
   async function query(
     statement: string,
     values: readonly string[],
-    title: DiagnosticTitle,
+    title: DiagnosticCodeAndSummary,
   ): Promise<readonly QueryResultRow[]> {
     if (isLost && session.isLocked)
       throw new BackendError(

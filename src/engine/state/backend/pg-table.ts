@@ -2,7 +2,7 @@
  * @module Creates the state table of OpenTofu's `pg` backend if it does not exist.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
-import type { DiagnosticTitle } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
 import type { PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
@@ -24,7 +24,7 @@ const sequence = "public.global_states_id_seq";
 export async function prepareTable(
   { query }: PgSession,
   settings: PgSettings,
-  title: DiagnosticTitle,
+  title: DiagnosticCodeAndSummary,
 ): Promise<void> {
   const { skips, schema, index } = settings;
   const table = formatTableName(settings);

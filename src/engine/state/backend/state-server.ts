@@ -12,9 +12,9 @@ import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { joinTextParts } from "../encode-text.ts";
 import {
   forceUnlockFile,
-  type LockResult,
   lockState,
   type StateFileLock,
+  type StateFileLockResult,
   type StateLockParameters,
 } from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
@@ -125,7 +125,7 @@ async function acquireLocks(
   localPath: string,
   server: StateServer,
   terms: StateLockParameters,
-): Promise<LockResult> {
+): Promise<StateFileLockResult> {
   try {
     makeDirectory(dirname(localPath));
   } catch (error) {
@@ -149,7 +149,7 @@ async function acquireServerLock(
   server: StateServer,
   terms: StateLockParameters,
   localLock: StateFileLock,
-): Promise<LockResult> {
+): Promise<StateFileLockResult> {
   const info = createLockInfo(terms.operation, server.name);
   const until = Date.now() + terms.timeout;
   try {

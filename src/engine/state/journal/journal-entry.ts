@@ -1,10 +1,10 @@
 /** @module The parsed form of a line in the state journal. */
 
-import type { InstanceKey, ResourceName } from "../../../values/address.ts";
+import type { InstanceKey, ParsedResourceAddress } from "../../../values/address.ts";
 import type { StateInstance, StateOutput } from "../state.ts";
 
 export type JournalEntry =
-  | (ResourceName & { readonly kind: "put" | "begin"; readonly instance: StateInstance })
+  | (ParsedResourceAddress & { readonly kind: "put" | "begin"; readonly instance: StateInstance })
   | {
       readonly kind: "remove" | "settle" | "update";
       readonly resource: string;

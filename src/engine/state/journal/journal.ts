@@ -24,7 +24,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { InstanceKey, ResourceName } from "../../../values/address.ts";
+import type { InstanceKey, ParsedResourceAddress } from "../../../values/address.ts";
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
 import { StateError } from "../json-type-checks.ts";
@@ -47,13 +47,17 @@ export interface JournalBaseVersion {
 export const headerLine = ({ lineage, serial, hash }: JournalBaseVersion): string =>
   line({ journal: { version: journalVersion, lineage, serial, base: hash } });
 
-export const putLine = (resource: ResourceName, instance: StateInstance): string =>
+export const putLine = (resource: ParsedResourceAddress, instance: StateInstance): string =>
   entryLine("put", resource, instance);
 
-export const beginLine = (resource: ResourceName, instance: StateInstance): string =>
+export const beginLine = (resource: ParsedResourceAddress, instance: StateInstance): string =>
   entryLine("begin", resource, instance);
 
-function entryLine(member: string, { module, type, name }: ResourceName, instance: StateInstance): string {
+function entryLine(
+  member: string,
+  { module, type, name }: ParsedResourceAddress,
+  instance: StateInstance,
+): string {
   const moduleMember = module === "" ? "" : `"module":${JSON.stringify(module)},`;
   return `{"${member}":{${moduleMember}"type":${JSON.stringify(type)},"name":${JSON.stringify(name)},"instance":${serializeInstance(instance)}}}\n`;
 }
@@ -170,13 +174,13 @@ function readEntry(text: string): JournalEntry | "folded" | undefined {
   if ("folded" in checked) return "folded";
   for (const kind of ["remove", "settle", "update"] as const) {
     if (!(kind in checked)) continue;
-    const { resource, key, deposed } = (checked as Record<string, InstanceReference>)[kind]!;
+    const { resource, key, deposed } = (checked as Record<string, JournalInstanceAddress>)[kind]!;
     return { kind, resource, key, ...(deposed === undefined ? {} : { deposed }) };
   }
   return scanEntry(new JsonScanner(text));
 }
 
-interface InstanceReference {
+interface JournalInstanceAddress {
   readonly resource: string;
   readonly key?: string | number;
   readonly deposed?: string;

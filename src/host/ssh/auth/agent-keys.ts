@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
 import { DisplayableError } from "../../../diagnostics/internal-error.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 
 /** The timeout for listing an agent's keys. It does not apply to signing, for which the agent may prompt the user. */
@@ -14,7 +14,7 @@ const listTimeoutMs = 5_000;
 const maxResponseBytes = 1024 * 1024;
 
 /** The reason why the keys of an SSH agent could not be listed. */
-class AgentError extends DisplayableError {}
+class SshAgentError extends DisplayableError {}
 
 /** An SSH agent client that closes the socket if the agent sends more than `maxResponseBytes`. */
 class SizeLimitedSshAgent extends ssh2.OpenSSHAgent {
@@ -32,10 +32,10 @@ class SizeLimitedSshAgent extends ssh2.OpenSSHAgent {
 }
 
 /** Returns the keys in an SSH agent, or an error value if they cannot be listed. */
-function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | AgentError> {
+function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | SshAgentError> {
   return new Promise((done) => {
     const timer = setTimeout(
-      () => done(new AgentError(`the SSH agent did not respond within ${listTimeoutMs / 1000} s`)),
+      () => done(new SshAgentError(`the SSH agent did not respond within ${listTimeoutMs / 1000} s`)),
       listTimeoutMs,
     );
     agent.getIdentities((error, keys) => {
@@ -45,7 +45,7 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
       const reason = isReachable
         ? "the SSH agent sent an invalid response"
         : "the SSH agent cannot be reached";
-      done(error ? new AgentError(reason) : ((keys as ParsedKey[] | undefined) ?? []));
+      done(error ? new SshAgentError(reason) : ((keys as ParsedKey[] | undefined) ?? []));
     });
   });
 }
@@ -53,14 +53,14 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
 /** An SSH agent whose key list is requested once and then cached. */
 export interface CachingSshAgent {
   readonly agent: OpenSSHAgent;
-  listKeys(): Promise<readonly ParsedKey[] | AgentError>;
+  listKeys(): Promise<readonly ParsedKey[] | SshAgentError>;
 }
 
 /** Creates an SSH agent client that caches the key list. Returns undefined if the connection does not use an agent. */
-export function createCachedAgent({ agentSocket }: EffectiveLogin): CachingSshAgent | undefined {
+export function createCachedAgent({ agentSocket }: EffectiveLoginSettings): CachingSshAgent | undefined {
   if (agentSocket === undefined) return undefined;
   const agent = new SizeLimitedSshAgent(agentSocket);
-  let agentKeys: Promise<readonly ParsedKey[] | AgentError> | undefined;
+  let agentKeys: Promise<readonly ParsedKey[] | SshAgentError> | undefined;
   return {
     agent,
     listKeys() {
@@ -80,7 +80,7 @@ export const isOneOfKeys =
  * Checks whether the SSH agent holds the key that is configured for the connection. If no key is configured, or its
  * public key cannot be determined, returns true as long as the agent holds any key.
  */
-export async function canAgentProvideKey(login: EffectiveLogin): Promise<boolean> {
+export async function canAgentProvideKey(login: EffectiveLoginSettings): Promise<boolean> {
   if (login.agentSocket === undefined) return false;
   const agentKeys = await listAgentKeys(new SizeLimitedSshAgent(login.agentSocket));
   if (agentKeys instanceof Error || agentKeys.length === 0) return false;

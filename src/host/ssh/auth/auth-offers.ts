@@ -7,7 +7,7 @@ import type {
   SignCallback,
   SigningRequestOptions,
 } from "ssh2";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { printableExcerpt } from "../host-error.ts";
 import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 
@@ -15,7 +15,7 @@ import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts
 export const maxNotes = 20;
 
 /** One credential that can be offered to a host with one authentication method. */
-export interface AuthOffer {
+export interface SshAuthAttempt {
   /** The name of the authentication method in the SSH protocol (RFC 4252). */
   readonly method: AuthenticationType;
   /**
@@ -39,7 +39,7 @@ export interface CredentialGroup {
    * of listing each credential.
    */
   readonly isReportedAsGroup?: true;
-  find(): Promise<readonly AuthOffer[]>;
+  find(): Promise<readonly SshAuthAttempt[]>;
 }
 
 /**
@@ -47,12 +47,12 @@ export interface CredentialGroup {
  * the reason is added to `notes`.
  */
 export function keyOffers(
-  { user: username, algorithms }: EffectiveLogin,
+  { user: username, algorithms }: EffectiveLoginSettings,
   key: ParsedKey,
   label: string,
   notes: string[],
   agent?: OpenSSHAgent,
-): readonly AuthOffer[] {
+): readonly SshAuthAttempt[] {
   const bits = rsaBits(key.getPublicSSH());
   if (bits !== undefined && bits < algorithms.requiredRsaSize) {
     notes.push(
@@ -62,7 +62,7 @@ export function keyOffers(
   }
   const signing = signatureVariants(key, algorithms.pubkeyAcceptedAlgorithms);
   if (signing.length === 0) notes.push(`${label}: pubkey_accepted_algorithms does not allow ${key.type}`);
-  return signing.map((one): AuthOffer => {
+  return signing.map((one): SshAuthAttempt => {
     const authMethod: AnyAuthMethod =
       agent === undefined
         ? { type: "publickey", username, key: one }
@@ -88,9 +88,9 @@ function restrictAgentToKey(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent 
  * `keyboard-interactive`.
  */
 export function passwordOffers(
-  { user: username, password }: EffectiveLogin,
+  { user: username, password }: EffectiveLoginSettings,
   notes: string[],
-): readonly AuthOffer[] {
+): readonly SshAuthAttempt[] {
   if (password === undefined) return [];
   let hasSentPassword = false;
   return [

@@ -5,11 +5,17 @@
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import type { HostError } from "../host-error.ts";
 import { UnusableKeyFileError } from "../host-error.ts";
 import { type CachingSshAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";
-import { type AuthOffer, type CredentialGroup, keyOffers, maxNotes, passwordOffers } from "./auth-offers.ts";
+import {
+  type CredentialGroup,
+  keyOffers,
+  maxNotes,
+  passwordOffers,
+  type SshAuthAttempt,
+} from "./auth-offers.ts";
 import {
   findCertificateFiles,
   loadConfiguredKey,
@@ -47,7 +53,7 @@ export interface AuthenticationState {
  * 5. the password.
  * @throws HostError with code `login_settings` if the configured key cannot be used
  */
-export async function createAuthentication(login: EffectiveLogin): Promise<AuthenticationState> {
+export async function createAuthentication(login: EffectiveLoginSettings): Promise<AuthenticationState> {
   const tried: string[] = [];
   const accepted: string[] = [];
   const notes: string[] = [];
@@ -56,10 +62,10 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
   const certificates = await findCertificateFiles(login);
 
   let waiting = [...stages];
-  let found: AuthOffer[] = [];
-  let last: AuthOffer | undefined;
+  let found: SshAuthAttempt[] = [];
+  let last: SshAuthAttempt | undefined;
 
-  const isWanted = ({ method, label }: Pick<AuthOffer, "method" | "label">): boolean => {
+  const isWanted = ({ method, label }: Pick<SshAuthAttempt, "method" | "label">): boolean => {
     // Sending a wrong password through both `password` and `keyboard-interactive` would count twice towards an account
     // lockout.
     const again = method === "keyboard-interactive" && tried.includes("password");
@@ -71,7 +77,7 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
     }
     return false;
   };
-  const nextOffer = async (): Promise<AuthOffer | undefined> => {
+  const nextOffer = async (): Promise<SshAuthAttempt | undefined> => {
     for (;;) {
       const offer = found.shift();
       if (offer !== undefined) return offer;
@@ -107,25 +113,25 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
 }
 
 async function createOfferStages(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   notes: string[],
 ): Promise<readonly CredentialGroup[]> {
   const agent = createCachedAgent(login);
   const seen: ParsedKey[] = [];
-  const fallbackOffers: AuthOffer[] = [];
-  const createOffers = (key: ParsedKey, label: string, from?: CachingSshAgent): readonly AuthOffer[] => {
+  const fallbackOffers: SshAuthAttempt[] = [];
+  const createOffers = (key: ParsedKey, label: string, from?: CachingSshAgent): readonly SshAuthAttempt[] => {
     if (seen.some((other) => other.getPublicSSH().equals(key.getPublicSSH()))) return [];
     seen.push(key);
     const [first, ...more] = keyOffers(login, key, label, notes, from?.agent);
     fallbackOffers.push(...more);
     return first === undefined ? [] : [first];
   };
-  const fromAgent = async (isSelected: (key: ParsedKey) => boolean): Promise<readonly AuthOffer[]> => {
+  const fromAgent = async (isSelected: (key: ParsedKey) => boolean): Promise<readonly SshAuthAttempt[]> => {
     const agentKeys = await agent?.listKeys();
     if (agentKeys === undefined || agentKeys instanceof Error) return [];
     return agentKeys.filter(isSelected).flatMap((key) => createOffers(key, agentLabel(key), agent));
   };
-  const fromFile = async (path: string): Promise<readonly AuthOffer[]> =>
+  const fromFile = async (path: string): Promise<readonly SshAuthAttempt[]> =>
     fromAgent(isOneOfKeys(await loadConfiguredPublicKeys(login, [path])));
 
   const { key: named, problem: keyProblem } = await tryLoadConfiguredKey(login);
@@ -178,8 +184,8 @@ async function createOfferStages(
 }
 
 /** Creates a lazily loaded group of public keys to offer to the host. The result of `find` is memoized. */
-function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): CredentialGroup {
-  let found: Promise<readonly AuthOffer[]> | undefined;
+function keyStage(label: string, find: () => Promise<readonly SshAuthAttempt[]>): CredentialGroup {
+  let found: Promise<readonly SshAuthAttempt[]> | undefined;
   return {
     method: "publickey",
     label,
@@ -197,7 +203,7 @@ const agentLabel = (key: ParsedKey): string => `key ${fingerprint(key.getPublicS
  * still be able to sign with it. In that case the error is returned rather than thrown.
  */
 async function tryLoadConfiguredKey(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
 ): Promise<{ readonly key?: PrivateKey | undefined; readonly problem?: string }> {
   try {
     return { key: await loadConfiguredKey(login) };

@@ -6,7 +6,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { OutputStreamName } from "../shell/output-marker-reader.ts";
 import type { ShellEnvironmentSetup } from "../shell/shell-command-lines.ts";
 
@@ -47,11 +47,13 @@ const afterPrompt = " -H";
  * Checks whether privilege escalation needs an interactive exchange. This is the case with a terminal, a become
  * password or `su`.
  */
-export const needsDialogue = ({ become, becomeMethod, becomePassword }: Login, terminal: boolean): boolean =>
-  become && (terminal || becomePassword !== undefined || becomeMethod === "su");
+export const needsDialogue = (
+  { become, becomeMethod, becomePassword }: SshLoginSettings,
+  terminal: boolean,
+): boolean => become && (terminal || becomePassword !== undefined || becomeMethod === "su");
 
 export function createBecomeDialogue(
-  login: Login,
+  login: SshLoginSettings,
   environment: ShellEnvironmentSetup,
   terminal: boolean,
   events: BecomePromptCallbacks,
@@ -136,7 +138,7 @@ export function createBecomeDialogue(
 }
 
 function becomeCommand(
-  { becomeUser: user, becomeMethod, becomePassword }: Login,
+  { becomeUser: user, becomeMethod, becomePassword }: SshLoginSettings,
   environment: ShellEnvironmentSetup,
   terminal: boolean,
   prompt: string,
@@ -158,7 +160,7 @@ function becomeCommand(
   }
 }
 
-function missingPasswordError({ host, user, becomeMethod }: Login): HostError {
+function missingPasswordError({ host, user, becomeMethod }: SshLoginSettings): HostError {
   return new HostError(
     "become_refused",
     host,
@@ -171,7 +173,10 @@ function missingPasswordError({ host, user, becomeMethod }: Login): HostError {
  * Returns the error for a rejected become password.
  * @param reported the output of sudo, doas or su, if it adds information
  */
-export function rejectedPasswordError({ host, user, becomeMethod }: Login, reported = ""): HostError {
+export function rejectedPasswordError(
+  { host, user, becomeMethod }: SshLoginSettings,
+  reported = "",
+): HostError {
   return new HostError(
     "become_refused",
     host,

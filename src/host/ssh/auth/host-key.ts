@@ -9,9 +9,9 @@ import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/fi
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";
 import { parseCertificateKeys } from "./certificate.ts";
 import type { KnownHostsEntry } from "./known-hosts.ts";
@@ -27,7 +27,7 @@ import { type RevokedKey, readRevokedKeys } from "./revoked-keys.ts";
 import { rsaBits } from "./rsa-signatures.ts";
 
 /** The host key verification for one connection attempt. */
-export interface HostKeyPolicy {
+export interface HostKeyVerifier {
   /** The host key types to request first. */
   readonly preferred: readonly string[];
   /**
@@ -57,7 +57,7 @@ export interface HostKeyPolicy {
  * Returns the host key types to request in each successive connection attempt. A pinned fingerprint needs several
  * attempts, because it does not reveal the key type and a host presents only one key per connection.
  */
-export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
+export function keyTypeRounds(login: SshLoginSettings): readonly (readonly string[])[] {
   if (!login.hostKey?.trim().startsWith("SHA256:")) return [[]];
   return [
     ["ssh-ed25519"],
@@ -70,7 +70,7 @@ export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
  * Loads the known and revoked keys for a host, and returns a policy that verifies its host key. An RSA key that is too
  * small is rejected even if it is in `known_hosts`.
  */
-export async function loadHostKeyPolicy(login: EffectiveLogin): Promise<HostKeyPolicy> {
+export async function loadHostKeyPolicy(login: EffectiveLoginSettings): Promise<HostKeyVerifier> {
   const revokedKeys = await readRevokedKeys(login, login.revokedKeysFiles);
   const policy = await loadBasePolicy(login, revokedKeys);
   const judge = (key: Buffer): HostError | undefined => {
@@ -83,9 +83,9 @@ export async function loadHostKeyPolicy(login: EffectiveLogin): Promise<HostKeyP
 }
 
 async function loadBasePolicy(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   revokedKeys: readonly RevokedKey[],
-): Promise<HostKeyPolicy> {
+): Promise<HostKeyVerifier> {
   if (login.hostKey !== undefined) return pinnedKeyPolicy(login, login.hostKey);
   if (login.hostKeyChecking === "off")
     return { preferred: [], verify: () => undefined, recorded: nothingToRecord };
@@ -130,7 +130,7 @@ async function loadBasePolicy(
 const nothingToRecord = async (): Promise<void> => {};
 
 /** Returns a policy that accepts only the key or fingerprint in the `host_key` setting. */
-function pinnedKeyPolicy(login: Login, hostKey: string): HostKeyPolicy {
+function pinnedKeyPolicy(login: SshLoginSettings, hostKey: string): HostKeyVerifier {
   const words = hostKey.trim().split(/\s+/);
   if (words[0] === "") {
     throw new HostError(
@@ -164,7 +164,7 @@ function pinnedKeyPolicy(login: Login, hostKey: string): HostKeyPolicy {
   };
 }
 
-function checkRsaKeySize(login: EffectiveLogin, key: Buffer): HostError | undefined {
+function checkRsaKeySize(login: EffectiveLoginSettings, key: Buffer): HostError | undefined {
   const { requiredRsaSize } = login.algorithms;
   const bits = rsaBits(key);
   if (bits === undefined || bits >= requiredRsaSize) return undefined;
@@ -176,7 +176,7 @@ function checkRsaKeySize(login: EffectiveLogin, key: Buffer): HostError | undefi
   );
 }
 
-function pinMismatchError(login: Login, key: Buffer, wanted: string): HostError {
+function pinMismatchError(login: SshLoginSettings, key: Buffer, wanted: string): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
@@ -185,7 +185,7 @@ function pinMismatchError(login: Login, key: Buffer, wanted: string): HostError 
   );
 }
 
-function changedKeyError(login: Login, key: Buffer, known: readonly KnownHostsEntry[]): HostError {
+function changedKeyError(login: SshLoginSettings, key: Buffer, known: readonly KnownHostsEntry[]): HostError {
   const first = known[0]!;
   return new HostError(
     "host_key_changed",
@@ -197,7 +197,11 @@ function changedKeyError(login: Login, key: Buffer, known: readonly KnownHostsEn
   );
 }
 
-function revokedKeyError(login: Login, key: Buffer, by: Pick<KnownHostsEntry, "file" | "line">): HostError {
+function revokedKeyError(
+  login: SshLoginSettings,
+  key: Buffer,
+  by: Pick<KnownHostsEntry, "file" | "line">,
+): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
@@ -207,7 +211,7 @@ function revokedKeyError(login: Login, key: Buffer, by: Pick<KnownHostsEntry, "f
 }
 
 function checkCertificateRevocation(
-  login: Login,
+  login: SshLoginSettings,
   certificate: Buffer,
   revocations: readonly RevokedKey[],
 ): HostError | undefined {
@@ -224,7 +228,7 @@ function checkCertificateRevocation(
 }
 
 function unknownKeyError(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   name: string,
   key: Buffer,
   keys: readonly KnownHostsEntry[],
@@ -255,7 +259,7 @@ function unknownKeyError(
  * Appends a host key to the first `known_hosts` file. The line is written in one call, so that concurrent connections
  * cannot interleave their entries.
  */
-async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): Promise<void> {
+async function recordHostKey(login: EffectiveLoginSettings, name: string, key: Buffer): Promise<void> {
   const file = login.knownHostsFiles[0];
   if (file === undefined) return;
   const text = await readFileOrEmpty(login, file);
@@ -289,14 +293,14 @@ const knownHostsCache = new Map<
   { readonly text: string; readonly keys: readonly KnownHostsEntry[] }
 >();
 
-async function readKnownHosts(login: Login, path: string): Promise<readonly KnownHostsEntry[]> {
+async function readKnownHosts(login: SshLoginSettings, path: string): Promise<readonly KnownHostsEntry[]> {
   const text = await readFileOrEmpty(login, path);
   if (knownHostsCache.get(path)?.text !== text)
     knownHostsCache.set(path, { text, keys: parseKnownHosts(text, path) });
   return knownHostsCache.get(path)!.keys;
 }
 
-async function readFileOrEmpty(login: Login, file: string): Promise<string> {
+async function readFileOrEmpty(login: SshLoginSettings, file: string): Promise<string> {
   try {
     return await readText(file);
   } catch (error) {

@@ -2,7 +2,7 @@
  * @module Prompts for the passphrases of private keys. The user enters each passphrase only once, even if many hosts
  * use the key.
  */
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-local-file.ts";
 import { canAgentProvideKey } from "./agent-keys.ts";
@@ -15,7 +15,7 @@ export type SecretPrompt = (question: string) => Promise<string | undefined>;
  * Obtains the passphrase for the encrypted SSH key that a host needs. Resolves to undefined if no passphrase is needed
  * or the user did not enter one.
  */
-export type PassphraseProvider = (login: EffectiveLogin) => Promise<string | undefined>;
+export type PassphraseProvider = (login: EffectiveLoginSettings) => Promise<string | undefined>;
 
 /** The number of times that the user is prompted for a passphrase, as in OpenSSH. */
 const maxAttempts = 3;
@@ -64,7 +64,7 @@ async function promptForPassphrase(
  * Returns the encrypted key file that must be unlocked to connect to a host. Returns undefined if another credential,
  * such as an SSH agent key, can be tried instead.
  */
-async function findLockedKey(login: EffectiveLogin): Promise<KeyFile | undefined> {
+async function findLockedKey(login: EffectiveLoginSettings): Promise<KeyFile | undefined> {
   if (login.passphrase !== undefined || login.privateKey !== undefined) return undefined;
   const { privateKeyFile, identityFiles } = login;
   const paths = privateKeyFile === undefined ? identityFiles : [privateKeyFile];

@@ -4,9 +4,9 @@ import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError, UnusableKeyFileError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-local-file.ts";
 
@@ -20,7 +20,7 @@ export interface PrivateKey {
  * Loads the key from `private_key` or `private_key_file`. Returns undefined if neither is set.
  * @throws HostError with code `login_settings` if the key cannot be read, parsed or decrypted
  */
-export async function loadConfiguredKey(login: Login): Promise<PrivateKey | undefined> {
+export async function loadConfiguredKey(login: SshLoginSettings): Promise<PrivateKey | undefined> {
   if (login.privateKey !== undefined) return parseCached(login, login.privateKey, "private_key");
   if (login.privateKeyFile === undefined) return undefined;
   const path = expandHome(login.privateKeyFile);
@@ -47,7 +47,7 @@ export interface IdentityFile {
 }
 
 /** Loads the key files that `IdentityFile` lists in `ssh_config`, or OpenSSH's default key files, in order. */
-export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly IdentityFile[]> =>
+export const loadIdentityFiles = (login: EffectiveLoginSettings): Promise<readonly IdentityFile[]> =>
   Promise.all(
     login.identityFiles.map(async (path): Promise<IdentityFile> => {
       const text = await readText(expandHome(path)).catch(() => undefined);
@@ -68,7 +68,7 @@ export async function findCertificateFiles({
   privateKey,
   privateKeyFile,
   identityFiles,
-}: EffectiveLogin): Promise<readonly string[]> {
+}: EffectiveLoginSettings): Promise<readonly string[]> {
   if (privateKey !== undefined) return [];
   const paths = privateKeyFile === undefined ? identityFiles : [privateKeyFile];
   const found = await Promise.all(paths.map(findCertificateFile));
@@ -90,7 +90,7 @@ export async function findCertificateFile(keyFile: string): Promise<string | und
  * @param files the key files to read (default: all key files that are configured for the host)
  */
 export async function loadConfiguredPublicKeys(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   files = login.privateKeyFile === undefined ? login.identityFiles : [login.privateKeyFile],
 ): Promise<readonly Buffer[]> {
   const texts = await Promise.all(
@@ -105,14 +105,14 @@ export async function loadConfiguredPublicKeys(
 /** The cache of parsed keys. Decryption takes at least 0.1 s, and many hosts usually share one key. */
 const parsedKeyCache = new Map<string, ParsedKey>();
 
-function parseCached(login: Login, text: string, source: string): PrivateKey {
+function parseCached(login: SshLoginSettings, text: string, source: string): PrivateKey {
   const cacheKey = JSON.stringify([text, login.passphrase]);
   const key = parsedKeyCache.get(cacheKey) ?? parsePrivateKey(login, text, source);
   parsedKeyCache.set(cacheKey, key);
   return { key, label: `${fingerprint(key.getPublicSSH())} (${source})` };
 }
 
-function parsePrivateKey(login: Login, text: string, source: string): ParsedKey {
+function parsePrivateKey(login: SshLoginSettings, text: string, source: string): ParsedKey {
   const result = parseKeyText(text, login.passphrase);
   if (result instanceof Error) throw unusableKeyError(login, source, result);
   const key = Array.isArray(result) ? result[0]! : result;
@@ -138,7 +138,7 @@ export const parseKeyText = (text: string, passphrase?: string): ParsedKey | Par
 /** Checks whether a key failed to parse only because its passphrase is missing. */
 export const isMissingPassphraseError = (error: Error): boolean => /no passphrase/i.test(error.message);
 
-function unusableKeyError(login: Login, source: string, error: Error): HostError {
+function unusableKeyError(login: SshLoginSettings, source: string, error: Error): HostError {
   if (isMissingPassphraseError(error)) {
     return new UnusableKeyFileError(
       "login_settings",
@@ -157,6 +157,6 @@ function unusableKeyError(login: Login, source: string, error: Error): HostError
   );
 }
 
-function loginSettingsError(login: Login, message: string, advice: string): HostError {
+function loginSettingsError(login: SshLoginSettings, message: string, advice: string): HostError {
   return new HostError("login_settings", login.host, message, advice);
 }

@@ -3,10 +3,10 @@
  * accepted or skipped.
  */
 import { HostError, printableExcerpt } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 
 /** The record of a failed authentication, from which the error message is built. */
-export interface AuthenticationSummary {
+export interface FailedAuthenticationDetails {
   /** Descriptions of the keys and passwords that were offered to the SSH server. */
   readonly tried: readonly string[];
   /** The entries of {@link tried} that succeeded as one factor of a multi-factor login. */
@@ -21,7 +21,10 @@ export interface AuthenticationSummary {
   readonly reason: string | undefined;
 }
 
-export function loginRefusedError({ host, user }: Login, summary: AuthenticationSummary): HostError {
+export function loginRefusedError(
+  { host, user }: SshLoginSettings,
+  summary: FailedAuthenticationDetails,
+): HostError {
   const { tried, accepted, notes, methods, certificates, reason } = summary;
   const refused = tried.filter((label) => !accepted.includes(label));
   const triedLabel = accepted.length > 0 ? "Also tried" : "Tried";

@@ -7,7 +7,7 @@
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { isTypeOfKey } from "../../shell/ssh-keys.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";
 import { toPlainKey } from "./certificate.ts";
 
@@ -25,7 +25,7 @@ export interface RevokedKey {
  * @throws HostError with code `login_settings` if a file is unreadable, binary or malformed
  */
 export async function readRevokedKeys(
-  login: Login,
+  login: SshLoginSettings,
   files: readonly string[],
 ): Promise<readonly RevokedKey[]> {
   const texts = await Promise.all(
@@ -38,7 +38,7 @@ export async function readRevokedKeys(
  * Parses a `RevokedHostKeys` file with one public key per line. A malformed line is an error, because skipping it could
  * leave a revoked key trusted.
  */
-function parseRevokedKeys(login: Login, text: string, file: string): readonly RevokedKey[] {
+function parseRevokedKeys(login: SshLoginSettings, text: string, file: string): readonly RevokedKey[] {
   return text.split("\n").flatMap((raw, index) => {
     const [type = "", encoded] = raw.trim().split(/[ \t]+/);
     if (type === "" || type.startsWith("#")) return [];
@@ -53,7 +53,7 @@ function parseRevokedKeys(login: Login, text: string, file: string): readonly Re
   });
 }
 
-async function readRevocationFile(login: Login, file: string): Promise<string> {
+async function readRevocationFile(login: SshLoginSettings, file: string): Promise<string> {
   const advice = `All hosts are rejected while the RevokedHostKeys file is unusable. Provide a readable list of public keys, or set transport = "openssh" to use a binary list.`;
   let text: string;
   try {

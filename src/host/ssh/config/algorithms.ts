@@ -7,7 +7,7 @@ import { getCiphers, getHashes } from "node:crypto";
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
 /** A category of SSH algorithms. Each name corresponds to an SSH connection setting, such as `ciphers`. */
-export type AlgorithmKind =
+export type SshAlgorithmCategory =
   | "hostKeyAlgorithms"
   | "kexAlgorithms"
   | "ciphers"
@@ -15,12 +15,12 @@ export type AlgorithmKind =
   | "pubkeyAcceptedAlgorithms";
 
 /** The algorithms that a connection may use. Each list is in order of preference. */
-export interface SshAlgorithmPreferences extends Readonly<Record<AlgorithmKind, readonly string[]>> {
+export interface SshAlgorithmPreferences extends Readonly<Record<SshAlgorithmCategory, readonly string[]>> {
   /**
    * Where each non-default algorithm list was configured, such as `macs` or `macs in FILE line N`. Used in error
    * messages.
    */
-  readonly sources: Readonly<Partial<Record<AlgorithmKind, string>>>;
+  readonly sources: Readonly<Partial<Record<SshAlgorithmCategory, string>>>;
   /** The compression methods that may be used after authentication. */
   readonly compression: readonly string[];
   /** The minimum size in bits of RSA host keys and user keys. */
@@ -32,13 +32,13 @@ export interface SshAlgorithmPreferences extends Readonly<Record<AlgorithmKind, 
   readonly rsaSizeSource: string;
 }
 
-interface AlgorithmNames {
+interface SshAlgorithmsBySafety {
   readonly safe: readonly string[];
   /** The algorithms that are only used if the configuration enables them explicitly. */
   readonly weak: readonly string[];
 }
 
-const keyAlgorithms: AlgorithmNames = {
+const keyAlgorithms: SshAlgorithmsBySafety = {
   safe: [
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
@@ -54,7 +54,7 @@ const keyAlgorithms: AlgorithmNames = {
  * The supported algorithms, fastest first. ChaCha20 comes last because `ssh2` lacks a fast implementation on some
  * platforms.
  */
-const supportedAlgorithms: Readonly<Record<AlgorithmKind, AlgorithmNames>> = {
+const supportedAlgorithms: Readonly<Record<SshAlgorithmCategory, SshAlgorithmsBySafety>> = {
   hostKeyAlgorithms: keyAlgorithms,
   pubkeyAcceptedAlgorithms: keyAlgorithms,
   kexAlgorithms: {
@@ -96,20 +96,20 @@ const supportedAlgorithms: Readonly<Record<AlgorithmKind, AlgorithmNames>> = {
 /** The default minimum size of RSA keys in bits. A well-funded attacker can factor smaller keys. */
 export const defaultRsaSize = 2048;
 
-export const algorithmKinds = Object.keys(supportedAlgorithms) as readonly AlgorithmKind[];
+export const algorithmKinds = Object.keys(supportedAlgorithms) as readonly SshAlgorithmCategory[];
 
 /**
  * Returns the lower-case ssh_config(5) keywords for a category of algorithms: the current name, then any former name.
  */
-export const configKeywords = (kind: AlgorithmKind): readonly string[] =>
+export const configKeywords = (kind: SshAlgorithmCategory): readonly string[] =>
   kind === "pubkeyAcceptedAlgorithms" ? [kind.toLowerCase(), "pubkeyacceptedkeytypes"] : [kind.toLowerCase()];
 
 /** Converts a category such as `kexAlgorithms` to the name of its setting, `kex_algorithms`. */
-export const toSettingName = (kind: AlgorithmKind): string =>
+export const toSettingName = (kind: SshAlgorithmCategory): string =>
   kind.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
 /** Checks whether an algorithm is weak and therefore disabled by default. */
-export const isWeak = (kind: AlgorithmKind, name: string): boolean =>
+export const isWeak = (kind: SshAlgorithmCategory, name: string): boolean =>
   supportedAlgorithms[kind].weak.includes(name);
 
 /**
@@ -117,7 +117,7 @@ export const isWeak = (kind: AlgorithmKind, name: string): boolean =>
  * `ssh2` library does not support on this machine are left out.
  * @param text a list in ssh_config(5) syntax, or undefined for the defaults
  */
-export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined): readonly string[] {
+export function resolveAlgorithms(kind: SshAlgorithmCategory, text: string | undefined): readonly string[] {
   const safe = supportedAlgorithms[kind].safe.filter(isAvailable);
   if (text === undefined) return safe;
   const [, sign = "", list = ""] = /^([-+^]?)(.*)$/s.exec(text.trim())!;

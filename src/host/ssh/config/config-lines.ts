@@ -1,7 +1,7 @@
 /** @module Splits an `ssh_config` file into directives without interpreting them. */
 
 /** One directive in an `ssh_config` file. */
-export interface ConfigLine {
+export interface SshConfigDirective {
   /** The keyword in lower case. */
   readonly keyword: string;
   /** The arguments with their quotes removed. */
@@ -21,13 +21,13 @@ export class UnclosedQuoteError extends Error {
 }
 
 /** Caches parsed `ssh_config` files, keyed by their content, so that a file is not parsed again for every host. */
-const parseCache = new Map<string, readonly ConfigLine[]>();
+const parseCache = new Map<string, readonly SshConfigDirective[]>();
 
 /**
  * Parses the content of an `ssh_config` file. Lines that contain no directive are skipped.
  * @throws UnclosedQuoteError if a line is missing a closing quote
  */
-export function parseConfig(text: string): readonly ConfigLine[] {
+export function parseConfig(text: string): readonly SshConfigDirective[] {
   const known = parseCache.get(text);
   if (known) return known;
   const lines = text.split(/\r?\n/).flatMap((source, index) => parseDirective(source, index + 1));
@@ -35,7 +35,7 @@ export function parseConfig(text: string): readonly ConfigLine[] {
   return lines;
 }
 
-function parseDirective(source: string, line: number): ConfigLine[] {
+function parseDirective(source: string, line: number): SshConfigDirective[] {
   const [, , keyword = "", raw = ""] = /^\s*("?)([A-Za-z0-9]+)\1(?:\s*=\s*|\s+)(.*?)\s*$/.exec(source) ?? [];
   if (keyword === "" || raw === "") return [];
   const words = splitWords(raw);

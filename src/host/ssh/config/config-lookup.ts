@@ -5,7 +5,7 @@ import { checkConfiguredPath } from "../../../platform/files/file-access-boundar
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-local-file.ts";
-import { type ConfigLine, parseConfig, UnclosedQuoteError } from "./config-lines.ts";
+import { parseConfig, type SshConfigDirective, UnclosedQuoteError } from "./config-lines.ts";
 import { expandIncludePattern } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";
 import { expandTilde } from "./tokens.ts";
@@ -71,7 +71,7 @@ export interface SshConfigValue {
   readonly at: string;
 }
 
-export interface ConfigLookupResult {
+export interface SshConfigLookupResult {
   /** The values by lower-case keyword. Only cumulative keywords such as `IdentityFile` have more than one. */
   readonly values: ReadonlyMap<string, readonly SshConfigValue[]>;
   /** The name or address to connect to. */
@@ -110,7 +110,7 @@ interface SshConfigPassState {
 export async function lookUpHostConfig(
   files: readonly string[],
   query: SshConfigQuery,
-): Promise<ConfigLookupResult> {
+): Promise<SshConfigLookupResult> {
   const values = new Map<string, SshConfigValue[]>();
   const warnings = new Set<string>();
   const isTrusted = files.every(isOperatorConfig);
@@ -172,7 +172,7 @@ async function applyFile(
  * Parses the content of an `ssh_config` file.
  * @throws SshConfigError with the file name and line number if a line is malformed
  */
-export function parseConfigFile(text: string, file: string): readonly ConfigLine[] {
+export function parseConfigFile(text: string, file: string): readonly SshConfigDirective[] {
   try {
     return parseConfig(text);
   } catch (error) {
@@ -183,7 +183,7 @@ export function parseConfigFile(text: string, file: string): readonly ConfigLine
 
 async function applyInclude(
   pass: SshConfigPassState,
-  line: ConfigLine,
+  line: SshConfigDirective,
   from: string,
   base: string,
   depth: number,
@@ -206,7 +206,11 @@ async function applyInclude(
   }
 }
 
-function recordValue({ values }: SshConfigPassState, { keyword, words, raw }: ConfigLine, at: string): void {
+function recordValue(
+  { values }: SshConfigPassState,
+  { keyword, words, raw }: SshConfigDirective,
+  at: string,
+): void {
   const before = values.get(keyword);
   const value = { words, raw, at };
   // ProxyJump and ProxyCommand exclude each other. The first one wins, unless it is "ProxyJump none".
@@ -237,7 +241,7 @@ function criterionValue(pass: SshConfigPassState, criterion: string): string | u
   }
 }
 
-function evaluateMatch(pass: SshConfigPassState, { words }: ConfigLine, at: string): boolean {
+function evaluateMatch(pass: SshConfigPassState, { words }: SshConfigDirective, at: string): boolean {
   const left = [...words];
   const unsupported: string[] = [];
   let result = true;

@@ -5,30 +5,30 @@
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
-import type { HostKeyChecking, Login } from "../login/login.ts";
+import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
 import { currentUser, expandHome, homeDirectory } from "../login/resolve-login.ts";
 import {
-  type AlgorithmKind,
   algorithmKinds,
   configKeywords,
   defaultRsaSize,
   resolveAlgorithms,
+  type SshAlgorithmCategory,
   type SshAlgorithmPreferences,
   toSettingName,
 } from "./algorithms.ts";
-import type { ConfigLookupResult, SshConfigValue } from "./config-lookup.ts";
+import type { SshConfigLookupResult, SshConfigValue } from "./config-lookup.ts";
 import { lookUpHostConfig, SshConfigError, systemConfig, userConfig } from "./config-lookup.ts";
 import { defaultKnownHosts, type HostKeyFiles, hostKeyFiles } from "./host-key-files.ts";
 import { isKeyword } from "./keywords.ts";
 import { matchesPatterns } from "./patterns.ts";
-import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
+import { expandPath, expandTokens, type SshConfigTokenValues } from "./tokens.ts";
 import { checkUntrustedLogin } from "./untrusted-login.ts";
 
 /**
  * The SSH connection settings of a host after `ssh_config` has been applied, including options that can only be set in
  * `ssh_config`.
  */
-export interface EffectiveLogin extends Login, HostKeyFiles {
+export interface EffectiveLoginSettings extends SshLoginSettings, HostKeyFiles {
   /** The host address as the user wrote it, before `HostName` in `ssh_config` was applied. */
   readonly alias: string;
   /**
@@ -79,12 +79,12 @@ const unsupportedKeywords: Readonly<Record<string, string>> = {
  * Merges the options from the `ssh_config` files into a host's SSH connection settings.
  * @throws HostError with code `login_settings` if a file cannot be read or contains an invalid value
  */
-export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> {
+export async function loadEffectiveLogin(login: SshLoginSettings): Promise<EffectiveLoginSettings> {
   checkLoginNames(login);
   const found = await readSshConfig(login);
   checkUntrustedLogin(login, found, [...defaultIdentities, ...defaultKnownHosts]);
   const read = createConfigReader(login, found);
-  const isSet = (name: keyof Login): boolean => !login.defaulted?.includes(name);
+  const isSet = (name: keyof SshLoginSettings): boolean => !login.defaulted?.includes(name);
   const address = found.hostName;
   const port = isSet("port") ? login.port : (read.integer("port") ?? login.port);
   const user = isSet("user") ? login.user : (read.word("user") ?? login.user);
@@ -94,7 +94,7 @@ export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> 
   checkUserName(login, `User in ${at("user")}`, user);
   if (hostKeyAlias !== undefined) checkHostName(login, `HostKeyAlias in ${at("hostkeyalias")}`, hostKeyAlias);
   const jump = login.bastions || login.proxyJump || login.proxyCommand ? undefined : read.word("proxyjump");
-  const tokens: TokenValues = {
+  const tokens: SshConfigTokenValues = {
     originalHost: login.address,
     host: address,
     port,
@@ -144,9 +144,9 @@ export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> 
   };
 }
 
-const emptyLookupResult: ConfigLookupResult = { values: new Map(), hostName: "", warnings: [] };
+const emptyLookupResult: SshConfigLookupResult = { values: new Map(), hostName: "", warnings: [] };
 
-async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
+async function readSshConfig(login: SshLoginSettings): Promise<SshConfigLookupResult> {
   const named = login.sshConfigFile;
   if (named?.toLowerCase() === "none") return { ...emptyLookupResult, hostName: login.address };
   const files = named === undefined ? [expandHome(userConfig), systemConfig] : [expandHome(named)];
@@ -169,8 +169,8 @@ async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
  * Returns the SSH algorithms that the connection may use. Settings in the host's `ssh` block take precedence over
  * `ssh_config`.
  */
-function effectiveAlgorithms(login: Login, read: ConfigReader): SshAlgorithmPreferences {
-  const inFile = (kind: AlgorithmKind): SshConfigValue | undefined =>
+function effectiveAlgorithms(login: SshLoginSettings, read: SshConfigValueReader): SshAlgorithmPreferences {
+  const inFile = (kind: SshAlgorithmCategory): SshConfigValue | undefined =>
     configKeywords(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
   const lists = algorithmKinds.map((kind) => {
     const file = login[kind] === undefined ? inFile(kind) : undefined;
@@ -181,7 +181,7 @@ function effectiveAlgorithms(login: Login, read: ConfigReader): SshAlgorithmPref
   const rsaSize = read.all("requiredrsasize")[0];
   return {
     ...(Object.fromEntries(lists.map(({ kind, list }) => [kind, list])) as Record<
-      AlgorithmKind,
+      SshAlgorithmCategory,
       readonly string[]
     >),
     sources: Object.fromEntries(
@@ -200,7 +200,7 @@ function effectiveAlgorithms(login: Login, read: ConfigReader): SshAlgorithmPref
 }
 
 /** Typed access to the `ssh_config` values of one host. */
-interface ConfigReader {
+interface SshConfigValueReader {
   all(keyword: string): readonly SshConfigValue[];
   word(keyword: string): string | undefined;
   raw(keyword: string): string | undefined;
@@ -208,7 +208,10 @@ interface ConfigReader {
   integer(keyword: string): number | undefined;
 }
 
-function createConfigReader(login: Login, { values }: ConfigLookupResult): ConfigReader {
+function createConfigReader(
+  login: SshLoginSettings,
+  { values }: SshConfigLookupResult,
+): SshConfigValueReader {
   const first = (keyword: string): SshConfigValue | undefined => values.get(keyword)?.[0];
   return {
     all: (keyword) => values.get(keyword) ?? [],
@@ -244,7 +247,10 @@ function parseSeconds(word: string): number | undefined {
 }
 
 /** Returns the private key files to try. With `IdentityFile none`, OpenSSH's default key files are not tried. */
-function identityFiles(read: ConfigReader, paths: (words: readonly string[]) => string[]): readonly string[] {
+function identityFiles(
+  read: SshConfigValueReader,
+  paths: (words: readonly string[]) => string[],
+): readonly string[] {
   const named = read.all("identityfile");
   return named.length === 0 ? defaultIdentities : paths(named.map(({ words }) => words[0]!));
 }
@@ -253,7 +259,10 @@ function identityFiles(read: ConfigReader, paths: (words: readonly string[]) => 
  * Returns the `retries` setting if it is set. Otherwise, uses `ConnectionAttempts` from `ssh_config` minus one, because
  * that option counts the first attempt.
  */
-function effectiveRetries({ retries }: Login, read: ConfigReader): Pick<Login, "retries"> {
+function effectiveRetries(
+  { retries }: SshLoginSettings,
+  read: SshConfigValueReader,
+): Pick<SshLoginSettings, "retries"> {
   const attempts = read.integer("connectionattempts");
   if (retries !== undefined) return { retries };
   return attempts === undefined ? {} : { retries: Math.max(0, attempts - 1) };
@@ -265,7 +274,7 @@ const weakestFirst: readonly HostKeyChecking[] = ["off", "accept-new", "strict"]
  * Chooses the host key checking mode, based on the `host_key_checking` setting and on `StrictHostKeyChecking` in
  * `ssh_config` (passed as `word`).
  */
-function effectiveChecking(login: Login, word: string | undefined): HostKeyChecking {
+function effectiveChecking(login: SshLoginSettings, word: string | undefined): HostKeyChecking {
   const configured = parseHostKeyChecking(word);
   if (login.defaulted?.includes("hostKeyChecking")) return configured;
   const isStricter = weakestFirst.indexOf(configured) > weakestFirst.indexOf(login.hostKeyChecking);
@@ -296,7 +305,7 @@ function resolveAgentSocket(
   return paths([word])[0];
 }
 
-function unsupportedKeywordWarnings({ values }: ConfigLookupResult): string[] {
+function unsupportedKeywordWarnings({ values }: SshConfigLookupResult): string[] {
   return Object.entries(unsupportedKeywords).flatMap(([keyword, name]) => {
     const value = values.get(keyword)?.[0];
     if (!value || ["no", "none", "any"].includes(value.raw.toLowerCase())) return [];
@@ -307,7 +316,7 @@ function unsupportedKeywordWarnings({ values }: ConfigLookupResult): string[] {
 }
 
 /** Returns a warning for each unknown keyword that `IgnoreUnknown` does not cover. */
-function unknownKeywordWarnings({ values }: ConfigLookupResult): string[] {
+function unknownKeywordWarnings({ values }: SshConfigLookupResult): string[] {
   const ignored = values.get("ignoreunknown")?.flatMap(({ raw }) => raw.toLowerCase().split(",")) ?? [];
   return [...values].flatMap(([keyword, [value]]) =>
     isKeyword(keyword) || matchesPatterns(ignored, keyword)
@@ -316,6 +325,6 @@ function unknownKeywordWarnings({ values }: ConfigLookupResult): string[] {
   );
 }
 
-function loginSettingsError(login: Login, message: string, advice: string): HostError {
+function loginSettingsError(login: SshLoginSettings, message: string, advice: string): HostError {
   return new HostError("login_settings", login.host, message, advice);
 }

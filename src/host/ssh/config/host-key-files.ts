@@ -3,9 +3,9 @@
  */
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
-import type { ConfigLookupResult } from "./config-lookup.ts";
-import { expandPath, type TokenValues } from "./tokens.ts";
+import type { SshLoginSettings } from "../login/login.ts";
+import type { SshConfigLookupResult } from "./config-lookup.ts";
+import { expandPath, type SshConfigTokenValues } from "./tokens.ts";
 
 export interface HostKeyFiles {
   /** The user's `known_hosts` files. New keys are recorded in the first. */
@@ -33,9 +33,9 @@ export const defaultKnownHosts: readonly string[] = [...userDefaults, ...globalD
  *   keys
  */
 export function hostKeyFiles(
-  login: Login,
-  { values }: ConfigLookupResult,
-  tokens: TokenValues,
+  login: SshLoginSettings,
+  { values }: SshConfigLookupResult,
+  tokens: SshConfigTokenValues,
 ): HostKeyFiles {
   const expand = (words: readonly string[], source: string): readonly string[] =>
     words

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 
 /** The values that `ssh_config` tokens expand to. */
-export interface TokenValues {
+export interface SshConfigTokenValues {
   /** The host name as the user specified it. */
   readonly originalHost: string;
   /** The name or address to connect to. */
@@ -18,11 +18,11 @@ export interface TokenValues {
 }
 
 /** Expands the `%` tokens in a string. Unknown tokens are left unchanged. */
-export function expandTokens(text: string, values: TokenValues): string {
+export function expandTokens(text: string, values: SshConfigTokenValues): string {
   return text.replace(/%(.)/gs, (token, letter: string) => resolveToken(letter, values) ?? token);
 }
 
-function resolveToken(letter: string, values: TokenValues): string | undefined {
+function resolveToken(letter: string, values: SshConfigTokenValues): string | undefined {
   switch (letter) {
     case "%":
       return "%";
@@ -61,7 +61,7 @@ function resolveToken(letter: string, values: TokenValues): string | undefined {
  * Expands environment variables, then `~`, then tokens in an `ssh_config` path. Returns undefined if a variable is not
  * set.
  */
-export function expandPath(text: string, values: TokenValues): string | undefined {
+export function expandPath(text: string, values: SshConfigTokenValues): string | undefined {
   let missing = false;
   const path = text.replace(/\$\{([^}]*)\}/g, (_, name: string) => {
     const value = process.env[name];
@@ -78,5 +78,5 @@ export function expandPath(text: string, values: TokenValues): string | undefine
  */
 export const expandTilde = (
   path: string,
-  { localUser, home }: Pick<TokenValues, "localUser" | "home">,
+  { localUser, home }: Pick<SshConfigTokenValues, "localUser" | "home">,
 ): string => path.replace(/^~([^/]*)/, (prefix, user) => (user === "" || user === localUser ? home : prefix));

@@ -7,9 +7,9 @@
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/files/file-access-boundary.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { type ConfigLookupResult, isOperatorConfig } from "./config-lookup.ts";
+import { isOperatorConfig, type SshConfigLookupResult } from "./config-lookup.ts";
 
 /** Keywords of ssh_config(5) whose values are paths that the `ssh2` transport opens. */
 const pathKeywords = [
@@ -27,8 +27,8 @@ const pathKeywords = [
  * @throws HostError with code `login_settings` if a path is not allowed
  */
 export function checkUntrustedLogin(
-  login: Login,
-  { values }: ConfigLookupResult,
+  login: SshLoginSettings,
+  { values }: SshConfigLookupResult,
   defaults: readonly string[],
 ): void {
   if (!isCheckoutUntrusted()) return;

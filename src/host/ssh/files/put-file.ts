@@ -5,7 +5,7 @@ import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../sh
 import type { Script } from "../../shell/script.ts";
 import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { CommandResult, FileUploadRequest, FileUploadResult, NewFileUploadRequest } from "../session.ts";
 
 /**
@@ -40,7 +40,7 @@ export interface FileUploadScript {
   readonly afterInput?: number;
 }
 
-function checkPath({ host }: Login, { path }: FileUploadRequest): void {
+function checkPath({ host }: SshLoginSettings, { path }: FileUploadRequest): void {
   if (!path.startsWith("/") || path.endsWith("/") || path.includes("\0"))
     throw new HostError("write", host, `${JSON.stringify(path)} is not the absolute path of a file`);
 }
@@ -49,7 +49,7 @@ function checkPath({ host }: Login, { path }: FileUploadRequest): void {
  * Builds the shell script that writes one file on the host, and the standard input to send to that script.
  * @throws HostError with code `write` if the path is not the absolute path of a file
  */
-export function createPutJob(login: Login, request: FileUploadRequest): FileUploadScript {
+export function createPutJob(login: SshLoginSettings, request: FileUploadRequest): FileUploadScript {
   checkPath(login, request);
   const { content } = request;
   if (Buffer.isBuffer(content) && canSendInline(content))
@@ -70,7 +70,7 @@ export function createPutJob(login: Login, request: FileUploadRequest): FileUplo
  * Builds one script that writes several new files.
  * @throws HostError with code `write` if a path is not the absolute path of a file
  */
-export function createPutNewJob(login: Login, files: readonly NewFileUploadRequest[]): string {
+export function createPutNewJob(login: SshLoginSettings, files: readonly NewFileUploadRequest[]): string {
   for (const file of files) checkPath(login, file);
   return putNewScript(
     files.map((file) => ({ ...file, source: inlineSource(file.content) })),
@@ -83,7 +83,7 @@ export function createPutNewJob(login: Login, files: readonly NewFileUploadReque
  * @throws HostError if a signal killed the script, in which case any of the files may have been written
  */
 export function parsePutResult(
-  login: Login,
+  login: SshLoginSettings,
   files: readonly NewFileUploadRequest[],
   result: CommandResult,
 ): FileUploadResult {
@@ -97,7 +97,11 @@ export function parsePutResult(
 }
 
 /** Returns the error for a failed file write, with code `invalid` if validation failed and `write` otherwise. */
-export function putError(login: Login, request: FileUploadRequest, result: CommandResult): HostError {
+export function putError(
+  login: SshLoginSettings,
+  request: FileUploadRequest,
+  result: CommandResult,
+): HostError {
   const reported = (result.merged ? result.stdout : result.stderr).toString("utf8").trim();
   if (result.status === invalidStatus && result.cause === "not-started") {
     return new HostError(

@@ -4,13 +4,13 @@
  */
 import { validateHostName, validateUserName } from "../../shell/login-names.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "./login.ts";
+import type { SshLoginSettings } from "./login.ts";
 
 /**
  * Validates a host name. The second parameter describes its origin, such as `HostName in ~/.ssh/config line 3`.
  * @throws HostError with code `login_settings` if the name is unsafe
  */
-export function checkHostName(login: Login, subject: string, name: string): void {
+export function checkHostName(login: SshLoginSettings, subject: string, name: string): void {
   throwIfInvalid(login, subject, validateHostName(name));
 }
 
@@ -18,7 +18,7 @@ export function checkHostName(login: Login, subject: string, name: string): void
  * Validates a user name.
  * @throws HostError with code `login_settings` if the name is unsafe
  */
-export function checkUserName(login: Login, subject: string, name: string): void {
+export function checkUserName(login: SshLoginSettings, subject: string, name: string): void {
   throwIfInvalid(login, subject, validateUserName(name));
 }
 
@@ -26,7 +26,7 @@ export function checkUserName(login: Login, subject: string, name: string): void
  * Validates the host and user names in a host's SSH connection settings, including its bastion hosts.
  * @throws HostError with code `login_settings` if a name is unsafe
  */
-export function checkLoginNames(login: Login): void {
+export function checkLoginNames(login: SshLoginSettings): void {
   checkHostName(login, "address", login.address);
   checkUserName(login, "user", login.user);
   for (const { address, user } of login.bastions ?? []) {
@@ -39,7 +39,7 @@ export function checkLoginNames(login: Login): void {
  * Throws if validating a host or user name found a problem. The error does not quote the name, because it could contain
  * arbitrary text.
  */
-function throwIfInvalid({ host }: Login, subject: string, problem: string | undefined): void {
+function throwIfInvalid({ host }: SshLoginSettings, subject: string, problem: string | undefined): void {
   if (problem === undefined) return;
   const advice =
     "Host and user names are substituted into commands such as ProxyCommand. Like OpenSSH, Conn3x rejects names that could be interpreted as options or shell syntax.";

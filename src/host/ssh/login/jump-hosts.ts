@@ -1,19 +1,19 @@
 /** @module Parses lists of jump hosts in the syntax of `ssh -J` and ProxyJump. */
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkUserName } from "./check-names.ts";
-import type { Bastion, Login } from "./login.ts";
+import type { Bastion, SshLoginSettings } from "./login.ts";
 
 /**
  * Parses a comma-separated list of jump hosts. Returns an empty list for undefined or `none`.
  * @throws HostError with code `login_settings` if an entry is malformed or has an unsafe name
  */
-export function parseJumpHosts(login: Login, text: string | undefined): readonly Bastion[] {
+export function parseJumpHosts(login: SshLoginSettings, text: string | undefined): readonly Bastion[] {
   if (text === undefined || text.toLowerCase() === "none") return [];
   return text.split(",").map((word) => parseJumpHost(login, word.trim()));
 }
 
 /** Parses a jump host of the form `[user@]host[:port]`, with an optional `ssh://` prefix. */
-function parseJumpHost(login: Login, word: string): Bastion {
+function parseJumpHost(login: SshLoginSettings, word: string): Bastion {
   const [, user, bracketed, plain, port] =
     /^(?:ssh:\/\/)?(?:(.+)@)?(?:\[([^\]]+)\]|([^:@/]+))(?::(\d+))?\/?$/.exec(word) ?? [];
   const address = bracketed ?? plain;

@@ -13,7 +13,7 @@ export type TransportName = "ssh2" | "openssh" | "local";
  * The SSH connection settings of one host. If two hosts have the same settings apart from the display name (`host`),
  * they share a connection.
  */
-export interface Login {
+export interface SshLoginSettings {
   /**
    * The name to show for the host in messages. This is its name in the configuration, or its address if it is unnamed.
    */
@@ -103,7 +103,7 @@ export interface Login {
    */
   readonly refusalAdvice?: string;
   /** The settings that were filled in with defaults, and that `ssh_config` can therefore override. */
-  readonly defaulted?: readonly (keyof Login)[];
+  readonly defaulted?: readonly (keyof SshLoginSettings)[];
   /**
    * Whether this jump host inherited `hostKeyChecking` from the target host. If so, a stricter value in `ssh_config`
    * takes precedence.
@@ -117,7 +117,7 @@ export interface Login {
  */
 export type Bastion = Partial<
   Pick<
-    Login,
+    SshLoginSettings,
     | "port"
     | "user"
     | "privateKey"
@@ -138,4 +138,4 @@ export type Bastion = Partial<
     | "requiredRsaSize"
   >
 > &
-  Pick<Login, "address">;
+  Pick<SshLoginSettings, "address">;

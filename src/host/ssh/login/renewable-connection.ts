@@ -2,25 +2,25 @@
  * @module Manages an SSH connection that can be replaced safely, for example after sshd is reconfigured. The old
  * connection stays open until a new login has succeeded.
  */
-import type { ReadTimeBudget } from "../read-time-budget.ts";
-import type { CommandResult, SessionLoginControl } from "../session.ts";
+import type { HostQueryTimeBudget } from "../read-time-budget.ts";
+import type { CommandResult, SshReloginControl } from "../session.ts";
 import { createRequestQueue } from "../shell/request-queue.ts";
 import {
   type ConnectionLifecycleEvents,
   createHostLink,
   type ReconnectingConnection,
 } from "../transport/reconnecting-connection.ts";
-import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
-import type { Login } from "./login.ts";
+import type { AuthenticatedSshIdentity, Transport } from "../transport/transport.ts";
+import type { SshLoginSettings } from "./login.ts";
 
 /**
  * The new port and the expected host key, which override the configured values after an apply has changed sshd's port.
  */
-type SshdPortChange = Pick<Login, "port" | "hostKey">;
+type SshdPortChange = Pick<SshLoginSettings, "port" | "hostKey">;
 
 /** The state that all sessions to the same sshd share. */
 export interface SharedSshdState {
-  readonly sessions: Set<SessionLoginControl>;
+  readonly sessions: Set<SshReloginControl>;
   moved?: SshdPortChange;
 }
 
@@ -32,13 +32,13 @@ export interface RenewableConnectionEvents extends ConnectionLifecycleEvents {
 }
 
 export function createRenewableLink(
-  login: Login,
+  login: SshLoginSettings,
   transport: Transport,
-  time: ReadTimeBudget,
+  time: HostQueryTimeBudget,
   server: SharedSshdState,
   events: RenewableConnectionEvents,
-): ReconnectingConnection & { readonly access: SessionLoginControl } {
-  let authenticated: AuthenticatedLogin | undefined;
+): ReconnectingConnection & { readonly access: SshReloginControl } {
+  let authenticated: AuthenticatedSshIdentity | undefined;
   const via = (move: () => SshdPortChange | undefined): Transport => ({
     async connect(_, signal) {
       const connection = await transport.connect(applyPortChange(login, move()), signal);
@@ -92,7 +92,7 @@ export function createRenewableLink(
       }),
     );
 
-  const access: SessionLoginControl = {
+  const access: SshReloginControl = {
     current: () => authenticated,
     logInAgain(script, port) {
       // known_hosts lists the host key only under the old port, so require the same key on the new port.
@@ -116,7 +116,7 @@ export function createRenewableLink(
   };
 }
 
-const applyPortChange = (login: Login, move: SshdPortChange | undefined): Login =>
+const applyPortChange = (login: SshLoginSettings, move: SshdPortChange | undefined): SshLoginSettings =>
   move === undefined
     ? login
     : { ...login, ...move, defaulted: login.defaulted?.filter((name) => name !== "port") ?? [] };

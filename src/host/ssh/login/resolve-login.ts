@@ -1,13 +1,15 @@
 /** @module Defines the default values of the SSH connection settings. */
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
-import type { Login } from "./login.ts";
+import type { SshLoginSettings } from "./login.ts";
 
 /**
  * The SSH connection settings as the user specified them, before defaults are applied. A value of `undefined` counts as
  * omitted.
  */
-export type PartialLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> & { address: string };
+export type PartialLoginSettings = Partial<{
+  [K in keyof SshLoginSettings]: SshLoginSettings[K] | undefined;
+}> & { address: string };
 
 /**
  * Fills in the settings that an `ssh` block omits. The defaults are port 22, the current local user, the SSH agent,
@@ -15,10 +17,10 @@ export type PartialLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }>
  * timeout, and no privilege escalation (with `root` as the become user). `ssh_config` is applied later, when the
  * connection is opened (see `loadEffectiveLogin`).
  */
-export function resolveLogin(partial: PartialLogin): Login {
+export function resolveLogin(partial: PartialLoginSettings): SshLoginSettings {
   const explicit = Object.fromEntries(
     Object.entries(partial).filter(([, value]) => value !== undefined),
-  ) as Partial<Login>;
+  ) as Partial<SshLoginSettings>;
   const defaults = {
     host: partial.address,
     port: 22,
@@ -32,7 +34,7 @@ export function resolveLogin(partial: PartialLogin): Login {
     become: false,
     becomeUser: "root",
     becomeMethod: "sudo",
-  } as const satisfies Partial<Login>;
+  } as const satisfies Partial<SshLoginSettings>;
   const defaulted = sshConfigSettings.filter(
     (name) => explicit[name] === undefined || explicit.defaulted?.includes(name),
   );
@@ -47,7 +49,7 @@ const sshConfigSettings = [
   "knownHostsFile",
   "connectTimeout",
   "keepalive",
-] as const satisfies readonly (keyof Login)[];
+] as const satisfies readonly (keyof SshLoginSettings)[];
 
 /** Expands a leading `~` in a path to the local user's home directory. */
 export function expandHome(path: string): string {

@@ -1,7 +1,7 @@
 /** @module Opens SSH channels without exceeding the server's limit per connection (`MaxSessions` in sshd_config(5)). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { Channel, ChannelEvents, Connection } from "../transport/transport.ts";
 import { ChannelRefusedError } from "../transport/transport.ts";
 import type { ChannelOpener } from "./shell.ts";
@@ -26,7 +26,7 @@ const defaultLimit = 10;
 const maxRetries = 20;
 const retryDelayMs = 50;
 
-type ChannelKind = "permanent" | "temporary";
+type SshChannelLifetime = "permanent" | "temporary";
 
 interface PooledConnection {
   readonly connection: Connection;
@@ -45,7 +45,7 @@ interface PooledConnection {
  * @param onOpened called whenever a channel has been opened
  */
 export function createChannelPool(
-  login: Login,
+  login: SshLoginSettings,
   first: Connection,
   connectAnother: () => Promise<Connection>,
   onOpened: () => void,
@@ -56,7 +56,7 @@ export function createChannelPool(
   let waiting: (() => void)[] = [];
   let connecting: Promise<void> | undefined;
 
-  const release = (link: PooledConnection, kind: ChannelKind): void => {
+  const release = (link: PooledConnection, kind: SshChannelLifetime): void => {
     link[kind]--;
     const waiters = waiting;
     waiting = [];
@@ -65,7 +65,7 @@ export function createChannelPool(
 
   const openOn = async (
     link: PooledConnection,
-    kind: ChannelKind,
+    kind: SshChannelLifetime,
     ...[command, events, terminal]: Parameters<ChannelOpener>
   ): Promise<Channel> => {
     link[kind]++;
@@ -125,7 +125,7 @@ export function createChannelPool(
       { cause },
     );
 
-  const open = async (kind: ChannelKind, ...request: Parameters<ChannelOpener>): Promise<Channel> => {
+  const open = async (kind: SshChannelLifetime, ...request: Parameters<ChannelOpener>): Promise<Channel> => {
     for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {

@@ -11,8 +11,8 @@ import {
   TerminalRequiredError,
   withStarted,
 } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
-import type { ReadTimeBudget } from "../read-time-budget.ts";
+import type { SshLoginSettings } from "../login/login.ts";
+import type { HostQueryTimeBudget } from "../read-time-budget.ts";
 import { type CommandResult, maxResponseBytes } from "../session.ts";
 import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
@@ -21,7 +21,7 @@ import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 
 /** A script to run in the host's persistent shell, with callbacks for its result. */
-export interface FactRequest extends ShellRequest {
+export interface PersistentShellRequest extends ShellRequest {
   /** Whether the script is read-only, so that its duration counts towards the host's total time limit for reads. */
   readonly reads: boolean;
   /** The size limit of the response in bytes (default: 16 MiB). */
@@ -32,7 +32,7 @@ export interface FactRequest extends ShellRequest {
 
 export interface FactShell {
   /** Sends a batch of requests to the remote shell in a single write. */
-  submit(requests: readonly FactRequest[]): void;
+  submit(requests: readonly PersistentShellRequest[]): void;
   close(): void;
 }
 
@@ -42,7 +42,7 @@ export interface FactShellEvents {
    * @param unstarted the requests that definitely did not start and can be sent to a new shell
    * @param terminalWanted whether the new shell needs a terminal
    */
-  ended(unstarted: readonly FactRequest[], terminalWanted?: boolean): void;
+  ended(unstarted: readonly PersistentShellRequest[], terminalWanted?: boolean): void;
   /** Called when the host has sent too much output. No further requests may be sent to it. */
   flooded(error: HostError): void;
 }
@@ -69,15 +69,15 @@ const changeTimeoutSeconds = 120;
  */
 export async function openFactShell(
   open: ChannelOpener,
-  login: Login,
+  login: SshLoginSettings,
   terminal: boolean,
-  time: ReadTimeBudget,
+  time: HostQueryTimeBudget,
   events: FactShellEvents,
 ): Promise<FactShell> {
   /** The requests that have been sent but not completed, in order. The host is running the first one. */
-  const waiting = new Map<number, FactRequest>();
+  const waiting = new Map<number, PersistentShellRequest>();
   const begun = new Set<number>();
-  const timeoutSeconds = ({ reads }: FactRequest): number =>
+  const timeoutSeconds = ({ reads }: PersistentShellRequest): number =>
     Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
   /** Whether the running script has signalled a slow operation, which exempts it from the normal query timeout. */
   let isSlow = false;
@@ -89,7 +89,7 @@ export async function openFactShell(
   /** Set once the shell has failed or been closed. All later requests are rejected with this error. */
   let failure: HostError | undefined;
 
-  const finish = (): FactRequest[] => {
+  const finish = (): PersistentShellRequest[] => {
     over = true;
     clearTimeout(timer);
     const left = [...waiting.values()];

@@ -5,7 +5,7 @@
 
 import { toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { RunCommandRequest } from "../session.ts";
 import type { Shell } from "./shell.ts";
 
@@ -21,7 +21,7 @@ const stallTimeoutSeconds = 120;
  */
 export function feedStdin(
   shell: Shell,
-  login: Login,
+  login: SshLoginSettings,
   { stdin, afterInput }: Pick<RunCommandRequest, "stdin" | "afterInput">,
   fail: (error: unknown) => void,
 ): () => void {
@@ -63,7 +63,7 @@ function* splitIntoChunks(bytes: Buffer): Generator<Buffer> {
   for (let at = 0; at < bytes.length; at += chunkSize) yield bytes.subarray(at, at + chunkSize);
 }
 
-const uploadStalledError = ({ host }: Login, seconds: number): HostError =>
+const uploadStalledError = ({ host }: SshLoginSettings, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,
@@ -72,7 +72,7 @@ const uploadStalledError = ({ host }: Login, seconds: number): HostError =>
     true,
   );
 
-const writeTimeoutError = ({ host }: Login, seconds: number): HostError =>
+const writeTimeoutError = ({ host }: SshLoginSettings, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,

@@ -2,7 +2,7 @@
  * @module Finds commands that were left running on a host, either by an earlier Conn3x run or after a lost connection.
  */
 import type { Script } from "../../shell/script.ts";
-import type { CommandOwnerProject, CommandResult, RunCommandRequest } from "../session.ts";
+import type { CommandResult, RunCommandRequest, RunningCommandOrigin } from "../session.ts";
 import {
   createOperationMark,
   listMarks,
@@ -12,7 +12,7 @@ import {
   type RunningCommandMarker,
 } from "./command-marker.ts";
 
-export interface OrphanTracker {
+export interface OrphanedCommandTracker {
   /**
    * Returns a unique tag for a command that is about to run, so that its process can be found after a lost connection.
    */
@@ -26,7 +26,7 @@ export interface OrphanTracker {
    * Checks whether a matching command is still running from an earlier run or a lost connection. Returns whether this
    * project or another one started it, or undefined if there is no match.
    */
-  findOwner(requests: readonly RunCommandRequest[]): Promise<CommandOwnerProject | undefined>;
+  findOwner(requests: readonly RunCommandRequest[]): Promise<RunningCommandOrigin | undefined>;
 }
 
 /**
@@ -37,7 +37,7 @@ export interface OrphanTracker {
 export function createOrphanTracker(
   run: string,
   query: (script: Script) => Promise<CommandResult>,
-): OrphanTracker {
+): OrphanedCommandTracker {
   const lost = new Set<string>();
   let cachedOrphans: Promise<readonly RunningCommandMarker[]> | undefined;
 

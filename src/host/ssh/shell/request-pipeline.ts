@@ -8,13 +8,13 @@
  * Locates a request in a sequence that is sent without waiting for results. `chain` is the ID of the sequence, and
  * `position` is the zero-based index.
  */
-export interface PipelineSlot {
+export interface RequestPipelinePosition {
   readonly chain: number;
   readonly position: number;
 }
 
 /** Returns the next position in a sequence of requests that are sent without waiting for each other's results. */
-export type RequestPipeline = () => PipelineSlot;
+export type RequestPipeline = () => RequestPipelinePosition;
 
 let pipelineCount = 0;
 
@@ -34,7 +34,7 @@ export const skippedStatus = 1000;
  * Wraps a command so that it only runs if all earlier requests in its pipeline have succeeded.
  * @param command a command that stores its exit status in `conn3x_r`
  */
-export function guardWithPipeline(command: string, link: PipelineSlot | undefined): string {
+export function guardWithPipeline(command: string, link: RequestPipelinePosition | undefined): string {
   if (link === undefined) return command;
   const done = `conn3x_c${link.chain}`;
   const run = `${command}; [ $conn3x_r != 0 ] || ${done}=${link.position + 1}`;

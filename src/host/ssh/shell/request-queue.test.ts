@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import type { FactRequest } from "./fact-shell.ts";
+import type { PersistentShellRequest } from "./fact-shell.ts";
 import { createRequestQueue } from "./request-queue.ts";
 
 /** Creates a queue for a fake shell that responds to each script with its sequence number. */
 function queue() {
   const flushes: string[][] = [];
   let arrived = 0;
-  const submit = (requests: readonly FactRequest[]): void => {
+  const submit = (requests: readonly PersistentShellRequest[]): void => {
     flushes.push(requests.map(({ script }) => script));
     for (const { resolve } of requests) {
       resolve({ status: 0, stdout: Buffer.from(String(++arrived)), stderr: Buffer.alloc(0) });

@@ -5,8 +5,8 @@
 
 import { type HostError, withStarted } from "../host-error.ts";
 import type { CommandResult } from "../session.ts";
-import type { FactRequest, FactShell } from "./fact-shell.ts";
-import type { PipelineSlot } from "./request-pipeline.ts";
+import type { FactShell, PersistentShellRequest } from "./fact-shell.ts";
+import type { RequestPipelinePosition } from "./request-pipeline.ts";
 
 export interface RequestQueue {
   /** Queues a read-only script, to be sent to the host with the next batch. */
@@ -14,11 +14,14 @@ export interface RequestQueue {
   /**
    * Queues a script that changes the host. Queries queued after it never reuse the result of a query queued before it.
    */
-  mutate(script: string, link?: PipelineSlot): Promise<CommandResult>;
+  mutate(script: string, link?: RequestPipelinePosition): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
-  queryOnce(script: string, options?: Pick<FactRequest, "maxBytes" | "isTidy">): Promise<CommandResult>;
+  queryOnce(
+    script: string,
+    options?: Pick<PersistentShellRequest, "maxBytes" | "isTidy">,
+  ): Promise<CommandResult>;
   /** Requeues requests that were sent but never started, ahead of all other requests. */
-  requeue(requests: readonly FactRequest[]): void;
+  requeue(requests: readonly PersistentShellRequest[]): void;
   /** Rejects all requests that have not been sent yet. */
   fail(error: HostError): void;
 }
@@ -32,11 +35,11 @@ export function createRequestQueue(
   shell: () => Promise<FactShell>,
   onFlush: (requests: number) => void,
 ): RequestQueue {
-  let queued: FactRequest[] = [];
+  let queued: PersistentShellRequest[] = [];
   let queuedQueries = new Map<string, Promise<CommandResult>>();
   let scheduled = false;
 
-  const take = (): FactRequest[] => {
+  const take = (): PersistentShellRequest[] => {
     const requests = queued;
     queued = [];
     queuedQueries = new Map();
@@ -66,7 +69,7 @@ export function createRequestQueue(
     scheduled = true;
     setImmediate(() => setImmediate(flush));
   };
-  const add = (request: Omit<FactRequest, "resolve" | "reject">): Promise<CommandResult> =>
+  const add = (request: Omit<PersistentShellRequest, "resolve" | "reject">): Promise<CommandResult> =>
     new Promise((resolve, reject) => {
       queued.push({ ...request, resolve, reject });
       schedule();

@@ -3,14 +3,14 @@
  * started.
  */
 import { sharedFragments } from "../../shell/shared-script-fragments.ts";
-import type { PipelineSlot } from "./request-pipeline.ts";
+import type { RequestPipelinePosition } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-command-lines.ts";
 
 export interface ShellRequest {
   readonly script: string;
   /** Whether the script can share a subshell with other scripts (see `tidy` in `src/host/shell`). */
   readonly isTidy?: boolean | undefined;
-  readonly link?: PipelineSlot | undefined;
+  readonly link?: RequestPipelinePosition | undefined;
 }
 
 /**

@@ -5,7 +5,7 @@
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { CommandResult } from "../session.ts";
 
-export interface ResultCollector {
+export interface ShellResultCollector {
   /**
    * Processes a marker that signals the start or end of a command, along with the output before it (see
    * `shell-command-lines.ts`).
@@ -15,7 +15,7 @@ export interface ResultCollector {
   bufferedBytes(): number;
 }
 
-export interface ResultCollectorEvents {
+export interface ShellResultCallbacks {
   /** Checks whether the request `id` is still waiting for its result. Output for any other ID is ignored. */
   expects(id: number): boolean;
   /** Called when the host has started a request. */
@@ -37,7 +37,7 @@ const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { l
  * Creates a collector that reports a command's result as soon as its end-of-output marker has arrived on both stdout
  * and stderr.
  */
-export function createResultCollector(events: ResultCollectorEvents): ResultCollector {
+export function createResultCollector(events: ShellResultCallbacks): ShellResultCollector {
   const stdout = new Map<number, { readonly status: number; readonly content: Buffer }>();
   const stderr = new Map<number, Buffer>();
   /**

@@ -8,7 +8,7 @@
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { excessOutputError, HostError, UnresponsiveHostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
 import { feedStdin } from "./feed-stdin.ts";
 import { createResultCollector } from "./result-collector.ts";
@@ -53,7 +53,7 @@ export interface RunCommandOptions {
  */
 export async function runCommand(
   open: ChannelOpener,
-  login: Login,
+  login: SshLoginSettings,
   request: RunCommandRequest,
   options: RunCommandOptions,
 ): Promise<CommandResult> {
@@ -135,7 +135,7 @@ export async function runCommand(
   }
 }
 
-interface CommandLineSettings {
+interface ShellCommandLineSettings {
   readonly environment: ShellEnvironmentSetup;
   /** The timeout in seconds, or 0 for no limit. */
   readonly limit: number;
@@ -145,7 +145,7 @@ interface CommandLineSettings {
 function buildCommandLine(
   script: string,
   input: StdinSource,
-  { environment, limit, mark }: CommandLineSettings,
+  { environment, limit, mark }: ShellCommandLineSettings,
 ): string {
   if (limit > 0) return withTimeLimit(script, input, limit, mark);
   return environment === "facts" && mark === undefined
@@ -156,7 +156,7 @@ function buildCommandLine(
 const inputSize = ({ stdin, stdinSize }: RunCommandRequest): number =>
   Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
-function outputLimitError({ host }: Login, isBuiltIn: boolean): HostError {
+function outputLimitError({ host }: SshLoginSettings, isBuiltIn: boolean): HostError {
   const limitText = `${maxResponseBytes / 2 ** 20} MiB`;
   if (isBuiltIn) return excessOutputError(host, `${host} sent a response larger than ${limitText}`);
   const advice =
@@ -164,13 +164,13 @@ function outputLimitError({ host }: Login, isBuiltIn: boolean): HostError {
   return excessOutputError(host, `The command on ${host} printed more than ${limitText}`, advice);
 }
 
-function commandTimeoutError(login: Login, limit: number): HostError {
+function commandTimeoutError(login: SshLoginSettings, limit: number): HostError {
   const message = `The command on ${login.host} took longer than ${limit} s and was stopped`;
   return new HostError("timeout", login.host, message, "", true);
 }
 
 /** Returns the error for a shell that has started but did not read its request in time. */
-function notStartedError({ host, connectTimeout }: Login): HostError {
+function notStartedError({ host, connectTimeout }: SshLoginSettings): HostError {
   const message = `The shell on ${host} did not start the command within ${connectTimeout} s`;
   return new UnresponsiveHostError(
     "timeout",
@@ -184,7 +184,7 @@ function notStartedError({ host, connectTimeout }: Login): HostError {
 /**
  * Returns the error for a host that did not report killing a command after its timeout. The command's state is unknown.
  */
-function noResultError(login: Login, limit: number): HostError {
+function noResultError(login: SshLoginSettings, limit: number): HostError {
   return new UnresponsiveHostError(
     "timeout",
     login.host,
@@ -198,7 +198,11 @@ function noResultError(login: Login, limit: number): HostError {
  * Returns the error for a command whose channel closed without a result.
  * @param lost the connection's error, if the whole connection was lost
  */
-function orphanedCommandError(login: Login, lost: HostError | undefined, tracked = false): HostError {
+function orphanedCommandError(
+  login: SshLoginSettings,
+  lost: HostError | undefined,
+  tracked = false,
+): HostError {
   const message = `${login.host} closed the SSH channel without reporting the command's exit status`;
   const orphan = tracked
     ? "The command may still be running on the host. The next apply waits for it to finish before starting the same operation again."

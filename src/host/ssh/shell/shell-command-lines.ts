@@ -6,9 +6,9 @@
 
 import { quote } from "../../shell/script.ts";
 import { slowReadFunction } from "../../shell/slow-read.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { markVariable } from "./command-marker.ts";
-import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";
+import { guardWithPipeline, type RequestPipelinePosition } from "./request-pipeline.ts";
 import { slowLabel } from "./result-collector.ts";
 import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
@@ -37,7 +37,7 @@ export type ShellEnvironmentSetup =
  */
 export function bootstrapLine(
   nonce: string,
-  login: Login,
+  login: SshLoginSettings,
   environment: ShellEnvironmentSetup,
   dialogue = false,
 ): string {
@@ -45,7 +45,7 @@ export function bootstrapLine(
   return `echo ${nonce}; exec ${dialogue ? "/bin/sh" : `${becomePrefix(login, localePrefix)}/bin/sh`}`;
 }
 
-function becomePrefix({ become, becomeUser, becomeMethod }: Login, localePrefix: string): string {
+function becomePrefix({ become, becomeUser, becomeMethod }: SshLoginSettings, localePrefix: string): string {
   if (!become) return "";
   return becomeMethod === "doas"
     ? `${localePrefix}doas -n -u ${becomeUser} `
@@ -86,7 +86,7 @@ export function requestLine(
   id: number,
   body: string,
   after: "" | "; exit" = "",
-  link?: PipelineSlot,
+  link?: RequestPipelinePosition,
 ): string {
   const run = guardWithPipeline(`${body}; conn3x_r=$?`, link);
   return `echo ${token}-b${id} || exit; ${run}; echo ${token}-e${id}-$conn3x_r || exit; echo ${token}-e${id} >&2${after}\n`;
@@ -96,7 +96,12 @@ export function requestLine(
  * Returns the shell input that runs a built-in script on a terminal. A terminal merges stdout and stderr, so stderr is
  * buffered (dropping NUL bytes) and printed after the marker that ends stdout.
  */
-export function terminalRequestLine(token: string, id: number, script: string, link?: PipelineSlot): string {
+export function terminalRequestLine(
+  token: string,
+  id: number,
+  script: string,
+  link?: RequestPipelinePosition,
+): string {
   const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
   const held = guardWithPipeline(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
   return `echo ${token}-b${id} || exit; ${held}; echo ${token}-e${id}-$conn3x_r || exit; printf %s "\${conn3x_e%.}"; echo ${token}-e${id}\n`;

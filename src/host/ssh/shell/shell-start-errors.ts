@@ -1,7 +1,7 @@
 /** @module Explains why a remote shell failed to start, based on the output that the host sent. */
 import { rejectedPasswordError } from "../auth/become-prompt.ts";
 import { HostError, type HostErrorCode, TerminalRequiredError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 
 /** The details of a failed attempt to start a shell. */
 export interface ShellStartFailure {
@@ -20,7 +20,7 @@ export interface ShellStartFailure {
   readonly hasSentPassword: boolean;
 }
 
-export function shellStartError(login: Login, end: ShellStartFailure): HostError {
+export function shellStartError(login: SshLoginSettings, end: ShellStartFailure): HostError {
   const { stage, why, status, printed } = end;
   if (stage !== "login" && login.become) return becomeError(login, end);
   const messages = excerpt(`${printed.stdout}\n${printed.stderr}`);
@@ -48,8 +48,8 @@ export function shellStartError(login: Login, end: ShellStartFailure): HostError
 interface ShellStartFailurePattern {
   matches(messages: string, status: number | undefined): boolean;
   readonly code: HostErrorCode;
-  message(login: Login): string;
-  advice(login: Login): string;
+  message(login: SshLoginSettings): string;
+  advice(login: SshLoginSettings): string;
 }
 
 const knownFailures: readonly ShellStartFailurePattern[] = [
@@ -90,7 +90,7 @@ const knownFailures: readonly ShellStartFailurePattern[] = [
 ];
 
 function becomeError(
-  login: Login,
+  login: SshLoginSettings,
   { why, printed, terminal, hasSentPassword }: ShellStartFailure,
 ): HostError {
   const { becomeMethod: method, becomeUser, host, user } = login;
@@ -141,18 +141,18 @@ function becomeError(
   return becomeRefusedError(login, messages === "" ? message : `${message}: ${messages}`, "");
 }
 
-function passwordAdvice({ user, becomeUser, becomeMethod }: Login): string {
+function passwordAdvice({ user, becomeUser, becomeMethod }: SshLoginSettings): string {
   return becomeMethod === "sudo"
     ? `Pass -ask-become-pass (-K) or set become_password. To allow sudo without a password, add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" to sudoers.`
     : `Pass -ask-become-pass (-K) or set become_password. To allow doas without a password, add "permit nopass ${user} as ${becomeUser}" to doas.conf.`;
 }
 
-function becomeRefusedError(login: Login, message: string, advice: string): HostError {
+function becomeRefusedError(login: SshLoginSettings, message: string, advice: string): HostError {
   return new HostError("become_refused", login.host, message, advice);
 }
 
 /** Masks the become password in output, in case a terminal has echoed it. */
-function maskBecomePassword({ becomePassword }: Login, text: string): string {
+function maskBecomePassword({ becomePassword }: SshLoginSettings, text: string): string {
   return becomePassword ? text.replaceAll(becomePassword, "…") : text;
 }
 

@@ -5,7 +5,7 @@
 import { createBecomeDialogue, needsDialogue } from "../auth/become-prompt.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { OutputStreamName, ShellEvents } from "./output-marker-reader.ts";
 import { createMarkReader } from "./output-marker-reader.ts";
@@ -45,7 +45,7 @@ const exitGraceMs = 300;
 
 /** The settings for starting a shell on a channel. */
 export interface ShellStartupSettings {
-  readonly login: Login;
+  readonly login: SshLoginSettings;
   readonly environment: ShellEnvironmentSetup;
   /** Whether the channel has a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;

@@ -5,7 +5,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { OutputStreamName, ShellEvents } from "./output-marker-reader.ts";
 import type { ShellEnvironmentSetup } from "./shell-command-lines.ts";
@@ -55,7 +55,7 @@ export interface ShellSettings {
  */
 export async function openShell(
   open: ChannelOpener,
-  login: Login,
+  login: SshLoginSettings,
   { environment, terminal }: ShellSettings,
   events: ShellEvents,
 ): Promise<Shell> {

@@ -1,7 +1,7 @@
 /** @module A stub for the `access` property of fake sessions, which are never logged in. */
-import type { SessionLoginControl } from "../session.ts";
+import type { SshReloginControl } from "../session.ts";
 
-export const noAccess: SessionLoginControl = {
+export const noAccess: SshReloginControl = {
   current: () => undefined,
   actsAs: () => false,
   logInAgain: () => Promise.reject(new Error("this session has no host to log in to")),

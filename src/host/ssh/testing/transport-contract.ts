@@ -1,13 +1,13 @@
 /** @module The contract tests that every transport must pass. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { Channel, ChannelEvents, Connection, Transport } from "../transport/transport.ts";
 
 /** A test host whose login shell is `/bin/sh`, with the transport that reaches it. */
 export interface ContractHost {
   readonly transport: Transport;
-  readonly login: Login;
+  readonly login: SshLoginSettings;
   close(): Promise<void>;
 }
 

@@ -1,8 +1,8 @@
 /** @module Defines the log events for SSH connections and remote commands, which `-log` and `-v` record. */
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 
 /** A log event about a host or one of its jump hosts. Events never contain secrets. */
-export type HostEvent = { readonly host: string } & (
+export type HostLogEvent = { readonly host: string } & (
   | {
       readonly kind: "connecting";
       readonly address: string;
@@ -23,12 +23,12 @@ export type HostEvent = { readonly host: string } & (
       readonly milliseconds: number;
       readonly error?: string;
     }
-  | ({ readonly kind: "asked" } & RequestEvent)
-  | ({ readonly kind: "answered" } & ResponseEvent)
+  | ({ readonly kind: "asked" } & HostRequestLogEvent)
+  | ({ readonly kind: "answered" } & HostResponseLogEvent)
 );
 
 /** The log entry for a query or change that was sent to a host. */
-export interface RequestEvent {
+export interface HostRequestLogEvent {
   /** The sequence number of the request within its session. */
   readonly id: number;
   readonly request: HostRequestKind;
@@ -38,7 +38,7 @@ export interface RequestEvent {
 }
 
 /** The log entry for the outcome of the request with the same `id`. */
-export interface ResponseEvent {
+export interface HostResponseLogEvent {
   readonly id: number;
   readonly request: HostRequestKind;
   readonly milliseconds: number;
@@ -57,15 +57,16 @@ export interface ResponseEvent {
 export type HostRequestKind = "facts" | "script" | "command" | "file";
 
 /** Returns the name under which a host appears in the log. */
-export const hostLogName = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
+export const hostLogName = ({ logName, host }: Pick<SshLoginSettings, "host" | "logName">): string =>
+  logName ?? host;
 
-export type HostEventReporter = (event: HostEvent) => void;
+export type HostEventReporter = (event: HostLogEvent) => void;
 
 /** The options for tracing the communication with hosts. */
 export interface HostTracingOptions {
   readonly report: HostEventReporter;
   /** Returns the name to log for the host with these connection settings, or undefined if the host is unknown. */
-  readonly nameOf?: (login: Login) => string | undefined;
+  readonly nameOf?: (login: SshLoginSettings) => string | undefined;
   /**
    * Whether to leave user-supplied commands and their output out of the log, because they may contain secrets that
    * cannot be masked.
@@ -74,11 +75,11 @@ export interface HostTracingOptions {
 }
 
 /** Returns a copy of an event with `change` applied to every string field except `kind`, `request` and `host`. */
-export function mapEventStrings(event: HostEvent, change: (text: string) => string): HostEvent {
+export function mapEventStrings(event: HostLogEvent, change: (text: string) => string): HostLogEvent {
   const entries = Object.entries(event).map(([name, value]) =>
     typeof value === "string" && !["kind", "request", "host"].includes(name)
       ? [name, change(value)]
       : [name, value],
   );
-  return Object.fromEntries(entries) as HostEvent;
+  return Object.fromEntries(entries) as HostLogEvent;
 }

@@ -7,7 +7,7 @@ import type { CommandResult } from "../session.ts";
 import { createSessionPool } from "../session-pool.ts";
 import { noAccess } from "../testing/no-access.ts";
 import type { Transport } from "../transport/transport.ts";
-import type { HostEvent } from "./host-event.ts";
+import type { HostLogEvent } from "./host-event.ts";
 import { createRedactor } from "./redactor.ts";
 import { hiddenFromLog, tracedSession } from "./traced-session.ts";
 
@@ -22,7 +22,7 @@ function createTracedSession(
   reply: CommandResult | Error,
   { hides = false, conceal = (text: string, _isCut?: boolean) => text } = {},
 ) {
-  const events: HostEvent[] = [];
+  const events: HostLogEvent[] = [];
   const work = async (): Promise<never> => {
     if (reply instanceof Error) throw reply;
     return reply as never;
@@ -41,7 +41,11 @@ function createTracedSession(
     reset: async () => undefined,
     close: async () => undefined,
   };
-  const tracing = { report: (event: HostEvent) => events.push(event), conceal, hidesCommands: () => hides };
+  const tracing = {
+    report: (event: HostLogEvent) => events.push(event),
+    conceal,
+    hidesCommands: () => hides,
+  };
   return { session: tracedSession(session, tracing), events };
 }
 
@@ -156,8 +160,8 @@ describe("a session pool", () => {
   });
 
   test("masks credentials, registered secrets and hashes in all events", async () => {
-    const events: HostEvent[] = [];
-    const tracing = { report: (event: HostEvent) => events.push(event), nameOf: () => "first" };
+    const events: HostLogEvent[] = [];
+    const tracing = { report: (event: HostLogEvent) => events.push(event), nameOf: () => "first" };
     const pool = createSessionPool({ transport: refusing, tracing });
     pool.conceal?.("planted-value");
     const session = pool.session(secret);
@@ -175,7 +179,7 @@ describe("a session pool", () => {
   });
 
   test("omits commands if a secret is too short to be masked", async () => {
-    const events: HostEvent[] = [];
+    const events: HostLogEvent[] = [];
     const pool = createSessionPool({
       transport: refusing,
       tracing: { report: (event) => events.push(event) },

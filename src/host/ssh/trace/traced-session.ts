@@ -3,7 +3,7 @@ import { StringDecoder } from "node:string_decoder";
 import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
 import type { CommandResult, FileUploadRequest, RequestLogOptions, RunCommandRequest } from "../session.ts";
-import { type HostEvent, type HostRequestKind, hostLogName } from "./host-event.ts";
+import { type HostLogEvent, type HostRequestKind, hostLogName } from "./host-event.ts";
 import { describeError } from "./traced-transport.ts";
 
 const hiddenRequest = "(not shown: may contain sensitive values)";
@@ -18,7 +18,7 @@ const maxLoggedBytes = 64 * 1024;
 const maxLoggedCharacters = 16 * 1024;
 
 export interface SessionTracing {
-  report(event: HostEvent): void;
+  report(event: HostLogEvent): void;
   /**
    * Masks the secrets in a string. This runs before the string is shortened for the log, which could otherwise cut a
    * secret in half.

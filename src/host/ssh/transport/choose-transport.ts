@@ -5,7 +5,7 @@
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { findCertificateFile } from "../auth/private-key.ts";
 import { HostError, programRefusedError } from "../host-error.ts";
-import type { Login, TransportName } from "../login/login.ts";
+import type { SshLoginSettings, TransportName } from "../login/login.ts";
 import { createLocalTransport } from "./local-transport.ts";
 import { createOpensshTransport } from "./openssh-transport.ts";
 import { createSsh2Transport, type Ssh2TransportOptions } from "./ssh2-transport.ts";
@@ -38,7 +38,7 @@ async function selectTransport({
   privateKeyFile,
   certificateFile,
   host,
-}: Login): Promise<TransportName> {
+}: SshLoginSettings): Promise<TransportName> {
   if (transport === "ssh2" && certificateFile !== undefined) {
     throw new HostError(
       "login_settings",
@@ -54,7 +54,7 @@ async function selectTransport({
 }
 
 /** Rejects an address that is empty, is a URL, is in brackets, or includes a user name or port. */
-function checkAddress({ address, host }: Login): void {
+function checkAddress({ address, host }: SshLoginSettings): void {
   const refuse = (message: string, advice: string): never => {
     throw new HostError("login_settings", host, message, advice);
   };

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isResourceExhaustion, systemReason } from "../../../diagnostics/system-error.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import type { Connection, Transport } from "./transport.ts";
 
 /** The number of file descriptors that are kept free for uses other than connections, such as key files and logs. */
@@ -26,7 +26,7 @@ const maxWaitMs = 60_000;
 
 /** An SSH session whose idle connection can be closed to free file descriptors for another host. */
 export interface EvictableSession {
-  readonly login: Login;
+  readonly login: SshLoginSettings;
   /** Closes the connection if it is idle. Returns true if it was closed. */
   closeIfIdle(): Promise<boolean>;
 }
@@ -50,7 +50,7 @@ export function openFilesLimit(): number {
 /** Wraps a transport so that its connections stay within `limit` file descriptors (see {@link openFilesLimit}). */
 export function createConnectionLimiter(transport: Transport, limit: number): ConnectionLimiter {
   let usedDescriptors = 0;
-  const connected = new Set<Login>();
+  const connected = new Set<SshLoginSettings>();
   const limiter: ConnectionLimiter = { transport: { connect }, holders: () => [] };
 
   /** Closes one idle connection, if any exists. */
@@ -72,7 +72,7 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
         await sleep(pollIntervalMs, undefined, { signal }).catch(() => {});
     }
   }
-  async function connect(login: Login, signal: AbortSignal): Promise<Connection> {
+  async function connect(login: SshLoginSettings, signal: AbortSignal): Promise<Connection> {
     const isSocket = login.transport === undefined || login.transport === "ssh2";
     const cost = isSocket && login.proxyCommand === undefined ? socketCost : processCost;
     for (const end = Date.now() + maxWaitMs; ; ) {
@@ -100,7 +100,7 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
 }
 
 /** Converts an unexpected error to a HostError, so that the message names the host. */
-function toHostError({ host }: Login, error: unknown): HostError {
+function toHostError({ host }: SshLoginSettings, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to connect to ${host}: ${systemReason(error)}`;
   return new HostError("unreachable", host, message, "", false, { cause: error });

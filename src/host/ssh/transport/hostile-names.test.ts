@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { script } from "../../shell/script.ts";
 import type { HostError } from "../host-error.ts";
-import type { Login, TransportName } from "../login/login.ts";
+import type { SshLoginSettings, TransportName } from "../login/login.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
 import { createSessionPool } from "../session-pool.ts";
 
@@ -22,7 +22,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** A proxy command that uses each name token as a separate word. */
 const command = "echo %h %r %n %k";
 
-type Changes = { readonly [K in keyof Login]?: Login[K] | undefined };
+type Changes = { readonly [K in keyof SshLoginSettings]?: SshLoginSettings[K] | undefined };
 
 /** The test cases. Each consists of the content of `ssh_config` and the login settings. */
 const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {

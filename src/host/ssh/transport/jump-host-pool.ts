@@ -2,7 +2,7 @@
  * @module Shares a single connection to each jump host among all the hosts behind it. The connection is closed once it
  * is no longer in use.
  */
-import { deferred, type RefCountedResource, retain } from "../concurrency.ts";
+import { deferred, type RefCountedHandle, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { JumpHostRoute } from "./jump-host-route.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
@@ -22,7 +22,7 @@ export interface JumpHostPool {
   acquire(jumpPath: JumpHostRoute, signal: AbortSignal): Promise<JumpHostLease>;
 }
 
-interface SharedJumpHostConnection extends RefCountedResource {
+interface SharedJumpHostConnection extends RefCountedHandle {
   readonly connection: Promise<Ssh2Connection>;
   readonly stop: AbortController;
 }

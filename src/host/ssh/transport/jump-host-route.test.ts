@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
 import { type JumpHostRoute, resolveJumpPath } from "./jump-host-route.ts";
 
@@ -12,7 +12,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function resolvePath(config: string, changes: Partial<Login> = {}): Promise<JumpHostRoute> {
+function resolvePath(config: string, changes: Partial<SshLoginSettings> = {}): Promise<JumpHostRoute> {
   const sshConfigFile = join(directory, "config");
   writeFileSync(sshConfigFile, config);
   return resolveJumpPath(
@@ -91,7 +91,7 @@ describe("resolveJumpPath", () => {
 });
 
 describe("the login of a jump host", () => {
-  const outer: Partial<Login> = {
+  const outer: Partial<SshLoginSettings> = {
     privateKey: "key",
     passphrase: "words",
     password: "secret",

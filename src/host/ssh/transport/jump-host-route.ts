@@ -2,18 +2,18 @@
  * @module Resolves the route to a host: direct, through a proxy command, or through jump hosts that each have their own
  * configuration.
  */
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
-import type { Bastion, Login } from "../login/login.ts";
+import type { Bastion, SshLoginSettings } from "../login/login.ts";
 
 /**
  * A host's resolved SSH connection settings, and how it is reached: directly, through a proxy command or through a jump
  * host.
  */
 export interface JumpHostRoute {
-  readonly login: EffectiveLogin;
+  readonly login: EffectiveLoginSettings;
   readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpHostRoute };
 }
 
@@ -27,7 +27,7 @@ const maxPathLength = 10;
  * Resolves the SSH connection settings of a host and of each jump host on the way to it.
  * @throws HostError with code `login_settings` if a setting is invalid or the jump hosts form a loop
  */
-export function resolveJumpPath(login: Login): Promise<JumpHostRoute> {
+export function resolveJumpPath(login: SshLoginSettings): Promise<JumpHostRoute> {
   return resolveHop(login, []);
 }
 
@@ -39,7 +39,7 @@ export function resolveJumpPath(login: Login): Promise<JumpHostRoute> {
  *   from it.
  */
 async function resolveHop(
-  login: Login,
+  login: SshLoginSettings,
   trail: readonly string[],
   declaringLogin = login,
 ): Promise<JumpHostRoute> {
@@ -75,7 +75,7 @@ async function resolveHop(
  * Returns the jump hosts from a host's SSH settings, in the order in which they are connected.
  * @throws HostError with code `login_settings` if `proxyJump` is invalid
  */
-export function listJumpHosts(login: Login): readonly Bastion[] {
+export function listJumpHosts(login: SshLoginSettings): readonly Bastion[] {
   const { bastions, proxyJump } = login;
   return bastions && bastions.length > 0 ? bastions : parseJumpHosts(login, proxyJump);
 }
@@ -85,7 +85,11 @@ export function listJumpHosts(login: Login): readonly Bastion[] {
  * (`outer`).
  * @param before the jump hosts that come before this one in the chain
  */
-export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly Bastion[]): Login {
+export function jumpHostLogin(
+  outer: SshLoginSettings,
+  jumpHost: Bastion,
+  before: readonly Bastion[],
+): SshLoginSettings {
   const {
     password: _password,
     hostKey: _hostKey,
@@ -111,12 +115,12 @@ export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly 
     ...(certificateFile === undefined ? {} : { certificateFile }),
   };
   const explicit = Object.fromEntries(Object.entries(jumpHost).filter(([, value]) => value !== undefined));
-  const isOwn = (name: keyof Login): boolean => explicit[name] !== undefined;
+  const isOwn = (name: keyof SshLoginSettings): boolean => explicit[name] !== undefined;
   return {
     ...rest,
     ...(ownKey ? {} : key),
     port: 22,
-    ...(explicit as Partial<Login>),
+    ...(explicit as Partial<SshLoginSettings>),
     address: jumpHost.address,
     host: jumpHost.address,
     become: false,

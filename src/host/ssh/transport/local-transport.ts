@@ -4,7 +4,7 @@ import { userInfo } from "node:os";
 import { startProgram } from "../../../platform/process/start.ts";
 import { deferred } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import type { Connection, Transport } from "./transport.ts";
 
@@ -28,7 +28,7 @@ export function createLocalTransport(): Transport {
   };
 }
 
-function localConnection(login: Login, shell: string, home: string): Connection {
+function localConnection(login: SshLoginSettings, shell: string, home: string): Connection {
   const ended = deferred<undefined>();
   const channels = new Set<ProcessChannel>();
   let isEnded = false;
@@ -71,6 +71,6 @@ function localConnection(login: Login, shell: string, home: string): Connection 
   };
 }
 
-function closedError(login: Login): HostError {
+function closedError(login: SshLoginSettings): HostError {
   return new HostError("closed", login.host, `The connection to ${login.host} was closed`);
 }

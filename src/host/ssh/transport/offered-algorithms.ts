@@ -1,13 +1,13 @@
 /** @module Builds the algorithm lists for the key exchange, and reports weak or incompatible algorithms. */
 import type ssh2 from "ssh2";
 import {
-  type AlgorithmKind,
   algorithmKinds,
   defaultRsaSize,
   isWeak,
+  type SshAlgorithmCategory,
   toSettingName,
 } from "../config/algorithms.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 
 /**
@@ -15,7 +15,10 @@ import { HostError } from "../host-error.ts";
  * @param keyTypes the host key types to prefer, so that the host presents a key that is already known
  * @throws HostError with code `login_settings` if a list does not contain any supported algorithm
  */
-export function offeredAlgorithms(login: EffectiveLogin, keyTypes: readonly string[]): ssh2.Algorithms {
+export function offeredAlgorithms(
+  login: EffectiveLoginSettings,
+  keyTypes: readonly string[],
+): ssh2.Algorithms {
   const { algorithms, host } = login;
   for (const kind of algorithmKinds) {
     if (algorithms[kind].length > 0) continue;
@@ -55,11 +58,11 @@ export interface NegotiatedAlgorithms {
  * @param negotiated the result of the key exchange, which is unavailable with the `openssh` transport
  */
 export function weakAlgorithmWarnings(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   negotiated?: NegotiatedAlgorithms,
 ): readonly string[] {
   const { algorithms, host } = login;
-  const used: Readonly<Record<AlgorithmKind, readonly string[]>> = {
+  const used: Readonly<Record<SshAlgorithmCategory, readonly string[]>> = {
     kexAlgorithms: [negotiated?.kex ?? ""],
     hostKeyAlgorithms: [negotiated?.serverHostKey ?? ""],
     ciphers: [negotiated?.cs.cipher ?? "", negotiated?.sc.cipher ?? ""],
@@ -96,7 +99,7 @@ export function weakAlgorithmWarnings(
 }
 
 /** The patterns that identify each category of algorithms in the error messages and debug output of `ssh2`. */
-const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: AlgorithmKind])[] = [
+const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: SshAlgorithmCategory])[] = [
   [/key exchange algorithm/, /KEX method/, "kexAlgorithms"],
   [/host key format/, /Host key format/, "hostKeyAlgorithms"],
   [/cipher/, /cipher/, "ciphers"],
@@ -109,7 +112,7 @@ const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: 
  * @param reported the debug lines from `ssh2` that list the host's algorithms
  */
 export function algorithmMismatchError(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   error: Error,
   reported: readonly string[],
 ): HostError | undefined {
@@ -136,7 +139,7 @@ export function algorithmMismatchError(
   );
 }
 
-const kindLabels: Readonly<Record<AlgorithmKind, string>> = {
+const kindLabels: Readonly<Record<SshAlgorithmCategory, string>> = {
   kexAlgorithms: "key exchange algorithms",
   hostKeyAlgorithms: "host key algorithms",
   ciphers: "ciphers",

@@ -2,8 +2,8 @@
  * @module Converts a host's explicit SSH settings to command-line arguments for the system's `ssh`, which reads all
  * other settings from its own configuration files. The arguments never contain secrets.
  */
-import type { EffectiveLogin } from "../config/effective-login.ts";
-import type { HostKeyChecking, Login } from "../login/login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 
 /** The temporary ssh-agent and the host key options that were prepared for one `ssh` process. */
@@ -21,11 +21,12 @@ export interface PreparedCredentials {
  *   itself
  */
 export function opensshArguments(
-  login: Login,
-  effective: EffectiveLogin,
+  login: SshLoginSettings,
+  effective: EffectiveLoginSettings,
   prepared: PreparedCredentials,
 ): string[] {
-  const isSet = (name: keyof Login): boolean => login[name] !== undefined && !login.defaulted?.includes(name);
+  const isSet = (name: keyof SshLoginSettings): boolean =>
+    login[name] !== undefined && !login.defaulted?.includes(name);
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
   const ownAgent = prepared.agentSocket;
   // `quoteConfigPath` escapes tokens such as %h, so they are expanded first.
@@ -61,7 +62,7 @@ export function opensshArguments(
 }
 
 function identityOptions(
-  login: Login,
+  login: SshLoginSettings,
   ownAgent: string | undefined,
   option: (name: string, value: string) => string[],
 ): string[] {
@@ -89,7 +90,7 @@ function identityOptions(
 
 /** Returns the `ssh` options for a host's algorithm settings, such as `Ciphers` and `MACs`. */
 function algorithmOptions(
-  login: Login,
+  login: SshLoginSettings,
   option: (name: string, value: string | number) => string[],
 ): string[] {
   const values = {

@@ -8,12 +8,12 @@ import { quote } from "../../shell/script.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
-import type { Bastion, Login } from "../login/login.ts";
+import type { Bastion, SshLoginSettings } from "../login/login.ts";
 import { jumpHostLogin, listJumpHosts } from "./jump-host-route.ts";
 import { weakAlgorithmWarnings } from "./offered-algorithms.ts";
 import { opensshArguments } from "./openssh-arguments.ts";
 import { askpassEnvironment, hasAskpassSecret, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";
-import type { AgentLease, PrivateAgentPool } from "./private-agent.ts";
+import type { DedicatedSshAgentPool, SshAgentLease } from "./private-agent.ts";
 
 export interface OpensshCommand {
   /** The arguments of the `ssh` process for the target host, excluding the address. */
@@ -27,8 +27,8 @@ export interface OpensshCommand {
 export const jumpHostFailurePrefix = "conn3x: on the way: ";
 
 /** The helpers that supply keys and passphrases, and report warnings, while an `ssh` command is prepared. */
-export interface OpensshCommandDependencies {
-  readonly agents: PrivateAgentPool;
+export interface OpensshCredentialHelpers {
+  readonly agents: DedicatedSshAgentPool;
   readonly passphrases: PassphraseProvider | undefined;
   /** Called with a warning if the target host or a jump host is configured to allow weak algorithms. */
   warn?(text: string): void;
@@ -40,16 +40,16 @@ export interface OpensshCommandDependencies {
  * @throws HostError with code `login_settings` if a setting is invalid
  */
 export async function prepareOpensshCommand(
-  login: Login,
+  login: SshLoginSettings,
   directory: string,
-  { agents, passphrases, warn }: OpensshCommandDependencies,
+  { agents, passphrases, warn }: OpensshCredentialHelpers,
 ): Promise<OpensshCommand> {
-  const logins: Login[] = [];
-  const leases: AgentLease[] = [];
+  const logins: SshLoginSettings[] = [];
+  const leases: SshAgentLease[] = [];
   const release = (): void => {
     for (const agent of leases) agent.release();
   };
-  const argumentsFor = async (hop: Login, declaringLogin: Login): Promise<string[]> => {
+  const argumentsFor = async (hop: SshLoginSettings, declaringLogin: SshLoginSettings): Promise<string[]> => {
     const effective = await loadEffectiveLogin(hop);
     for (const text of weakAlgorithmWarnings(effective)) warn?.(text);
     const passphrase = await passphrases?.(effective);
@@ -66,7 +66,10 @@ export async function prepareOpensshCommand(
       ...(await jumpArguments(own, declaringLogin)),
     ];
   };
-  const jumpArguments = async (own: Login, declaringLogin: Login): Promise<string[]> => {
+  const jumpArguments = async (
+    own: SshLoginSettings,
+    declaringLogin: SshLoginSettings,
+  ): Promise<string[]> => {
     const jumpHosts = listJumpHosts(own);
     const last = jumpHosts.at(-1);
     if (last !== undefined) {
@@ -79,7 +82,7 @@ export async function prepareOpensshCommand(
   };
   const writeJumpHost = async (
     program: string,
-    declaringLogin: Login,
+    declaringLogin: SshLoginSettings,
     last: Bastion,
     before: readonly Bastion[],
   ): Promise<void> => {
@@ -107,11 +110,11 @@ export async function prepareOpensshCommand(
  * Checks whether `ssh` must be allowed to prompt for a password or passphrase. An inline `private_key` does not need a
  * prompt, because it is already loaded into a temporary ssh-agent.
  */
-const needsAskpass = ({ password, passphrase, privateKey }: Login): boolean =>
+const needsAskpass = ({ password, passphrase, privateKey }: SshLoginSettings): boolean =>
   password !== undefined || (passphrase !== undefined && privateKey === undefined);
 
 /** Returns the wrapper script for a jump host. The script's arguments are the address and port of the next host. */
-function jumpHostProgram({ address }: Login, index: number, args: readonly string[]): string {
+function jumpHostProgram({ address }: SshLoginSettings, index: number, args: readonly string[]): string {
   const fixed = ["ControlMaster=no", "ControlPath=none", "ForwardAgent=no", "PermitLocalCommand=no"];
   const options = [...fixed, "RemoteCommand=none"].flatMap((option) => ["-o", option]);
   const words = ["ssh", ...options, ...args].map((word) => quote(word)).join(" ");
@@ -132,7 +135,7 @@ const pinnedHostAlias = "conn3x-host";
  * not used.
  */
 async function hostKeyOptions(
-  { hostKey, host }: Login,
+  { hostKey, host }: SshLoginSettings,
   directory: string,
   index: number,
 ): Promise<readonly string[] | undefined> {

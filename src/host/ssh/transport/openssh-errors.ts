@@ -1,7 +1,7 @@
 /** @module Translates the error output of a failed `ssh` connection attempt into a HostError. */
 
 import { HostError, type HostErrorCode } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { jumpHostFailurePrefix } from "./openssh-command.ts";
 
 /**
@@ -29,7 +29,7 @@ function isRefused(stderr: string): boolean {
 }
 
 /** Builds the error for a failed connection attempt from the last lines that `ssh` wrote to stderr. */
-export function opensshError(login: Login, stderr: string): HostError {
+export function opensshError(login: SshLoginSettings, stderr: string): HostError {
   const jumpHost = findFailedJumpHost(stderr);
   if (jumpHost !== undefined) return jumpHostError(login, jumpHost, stderr);
   const lines = stderr
@@ -60,7 +60,7 @@ const findFailedJumpHost = (stderr: string): string | undefined =>
 const jumpHostOutput = (jumpHost: string, stderr: string): string =>
   stderr.split(`${jumpHostFailurePrefix}${jumpHost}`)[0]!;
 
-function jumpHostError(login: Login, jumpHost: string, stderr: string): HostError {
+function jumpHostError(login: SshLoginSettings, jumpHost: string, stderr: string): HostError {
   const { host: _host, hostKey: _hostKey, ...rest } = login;
   const error = opensshError({ ...rest, host: jumpHost }, jumpHostOutput(jumpHost, stderr));
   return new HostError(
@@ -75,7 +75,7 @@ function jumpHostError(login: Login, jumpHost: string, stderr: string): HostErro
  * Returns an error if `ssh` accepted a new host key but could not save it to known_hosts. Without a saved key, the next
  * run would accept any key.
  */
-export function checkKeyRecorded(login: Login, stderr: string): HostError | undefined {
+export function checkKeyRecorded(login: SshLoginSettings, stderr: string): HostError | undefined {
   const file = /^Failed to add the host to the list of known hosts \((.*)\)\./m.exec(stderr)?.[1];
   if (file === undefined) return undefined;
   const message = `The host key of ${login.host} cannot be recorded in ${file}`;
@@ -84,12 +84,12 @@ export function checkKeyRecorded(login: Login, stderr: string): HostError | unde
 
 interface OpensshFailureKind {
   readonly code: HostErrorCode;
-  readonly message: (login: Login) => string;
+  readonly message: (login: SshLoginSettings) => string;
   /** Whether to append the last lines of the `ssh` output to the error message. */
   readonly detail?: true;
 }
 
-function classifyFailure(login: Login, stderr: string): OpensshFailureKind {
+function classifyFailure(login: SshLoginSettings, stderr: string): OpensshFailureKind {
   const isPinned =
     login.hostKey !== undefined && /host key is known|Host key verification failed/.test(stderr);
   if (isPinned || /HOST IDENTIFICATION HAS CHANGED|revoked/i.test(stderr)) {

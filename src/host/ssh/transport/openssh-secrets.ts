@@ -5,10 +5,10 @@
 
 import { writeFile } from "../../../platform/files/write.ts";
 import { quote } from "../../shell/script.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import askpassScript from "./askpass.sh";
 
-type LoginSecrets = Pick<Login, "password" | "passphrase">;
+type LoginSecrets = Pick<SshLoginSettings, "password" | "passphrase">;
 
 /**
  * Checks whether the SSH settings include a password or passphrase that must be passed to `ssh` through SSH_ASKPASS.

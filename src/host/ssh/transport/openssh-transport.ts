@@ -11,17 +11,17 @@ import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts"
 import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import { type EffectiveLogin, loadEffectiveLogin } from "../config/effective-login.ts";
+import { type EffectiveLoginSettings, loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError, printableExcerpt, tailAtWordBoundary, unresponsiveHostAdvice } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
-import { type OpensshCommandDependencies, prepareOpensshCommand } from "./openssh-command.ts";
+import { type OpensshCredentialHelpers, prepareOpensshCommand } from "./openssh-command.ts";
 import { checkKeyRecorded, classifyTransientFailure, opensshError } from "./openssh-errors.ts";
 import { createPrivateAgentPool } from "./private-agent.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import { canRetry, retryDelay, withAttemptCount } from "./retries.ts";
-import type { ChannelEvents, Connection, LoginWarning, Transport } from "./transport.ts";
+import type { ChannelEvents, Connection, LoginSettingsWarning, Transport } from "./transport.ts";
 import { ChannelRefusedError } from "./transport.ts";
 
 /** How long the master process may take to exit before it is killed. */
@@ -39,11 +39,11 @@ export function createOpensshTransport(
     readonly handshakes?: number;
     readonly passphrases?: PassphraseProvider;
     readonly report?: HostEventReporter;
-    warn?(warning: LoginWarning): void;
+    warn?(warning: LoginSettingsWarning): void;
   } = {},
 ): Transport {
   const handshakes = createSemaphore(options.handshakes ?? 64);
-  const dependencies: OpensshCommandDependencies = {
+  const dependencies: OpensshCredentialHelpers = {
     agents: createPrivateAgentPool(),
     passphrases: options.passphrases,
     warn: (text) => options.warn?.({ about: "algorithms", text }),
@@ -80,9 +80,9 @@ export function createOpensshTransport(
  * connecting.
  */
 async function startMaster(
-  login: Login,
-  effective: EffectiveLogin,
-  dependencies: OpensshCommandDependencies,
+  login: SshLoginSettings,
+  effective: EffectiveLoginSettings,
+  dependencies: OpensshCredentialHelpers,
   limit: number,
   signal: AbortSignal,
 ): Promise<Connection | string> {
@@ -146,7 +146,7 @@ function destroyStreams(master: ChildProcessWithoutNullStreams): void {
   for (const stream of [master.stdin, master.stdout, master.stderr]) stream.destroy();
 }
 
-function masterArguments(login: Login, common: readonly string[], socket: string): string[] {
+function masterArguments(login: SshLoginSettings, common: readonly string[], socket: string): string[] {
   return [
     ...["-o", "ControlMaster=yes", "-o", `ControlPath=${socket}`, "-o", "ControlPersist=no"],
     ...[
@@ -165,7 +165,7 @@ function masterArguments(login: Login, common: readonly string[], socket: string
 }
 
 /** The `ssh` master process that holds a connection. */
-interface MasterProcess {
+interface SshControlMasterProcess {
   readonly master: ChildProcessWithoutNullStreams;
   readonly socket: string;
   /** Releases the temporary ssh-agent processes and removes the temporary directory. */
@@ -175,9 +175,9 @@ interface MasterProcess {
 }
 
 function opensshConnection(
-  login: Login,
-  effective: EffectiveLogin,
-  { master, socket, leave, reported }: MasterProcess,
+  login: SshLoginSettings,
+  effective: EffectiveLoginSettings,
+  { master, socket, leave, reported }: SshControlMasterProcess,
 ): Connection {
   const ended = deferred<HostError | undefined>();
   const channels = new Set<ProcessChannel>();
@@ -282,12 +282,12 @@ async function waitForChannel(
   return channel;
 }
 
-function loginTimeoutError(login: Login, effective: EffectiveLogin): HostError {
+function loginTimeoutError(login: SshLoginSettings, effective: EffectiveLoginSettings): HostError {
   const message = `ssh did not log in to ${login.address} within ${effective.connectTimeout} s`;
   return new HostError("unreachable", login.host, message, "Increase connect_timeout to wait longer.");
 }
 
-function sshStartError(login: Login, error: Error): HostError {
+function sshStartError(login: SshLoginSettings, error: Error): HostError {
   const message = `The ssh program cannot be started: ${isProgramMissing("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
   return new HostError(
     "login_settings",

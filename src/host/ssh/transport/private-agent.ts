@@ -9,40 +9,40 @@ import { systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { loadConfiguredKey, normalizeKeyText } from "../auth/private-key.ts";
-import { type RefCountedResource, retain } from "../concurrency.ts";
+import { type RefCountedHandle, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { askpassEnvironment, writeAskpass } from "./openssh-secrets.ts";
 
 /** A reference to a private ssh-agent, which keeps the agent running until it is released. */
-export interface AgentLease {
+export interface SshAgentLease {
   readonly socket: string;
   /** Releases the agent. It is safe to call more than once. */
   release(): void;
 }
 
-export interface PrivateAgentPool {
+export interface DedicatedSshAgentPool {
   /**
    * Returns a reference to an ssh-agent that holds only the given `privateKey`, and starts the agent if necessary.
    * @throws HostError with code `login_settings` if the key or its passphrase is unusable
    */
-  acquire(login: Login): Promise<AgentLease>;
+  acquire(login: SshLoginSettings): Promise<SshAgentLease>;
 }
 
 /** The timeout for starting ssh-agent. */
 const startTimeoutMs = 5000;
 
-interface SharedAgent extends RefCountedResource {
-  readonly agent: Promise<RunningAgent>;
+interface SharedSshAgent extends RefCountedHandle {
+  readonly agent: Promise<RunningSshAgent>;
 }
 
-interface RunningAgent {
+interface RunningSshAgent {
   readonly socket: string;
   end(): void;
 }
 
-export function createPrivateAgentPool(): PrivateAgentPool {
-  const open = new Map<string, SharedAgent>();
+export function createPrivateAgentPool(): DedicatedSshAgentPool {
+  const open = new Map<string, SharedSshAgent>();
   return {
     async acquire(login) {
       const key = JSON.stringify([login.privateKey, login.passphrase]);
@@ -62,7 +62,7 @@ export function createPrivateAgentPool(): PrivateAgentPool {
   };
 }
 
-async function startAgent(login: Login): Promise<RunningAgent> {
+async function startAgent(login: SshLoginSettings): Promise<RunningSshAgent> {
   const { path: directory, remove } = await makeShortRunDirectory();
   const socket = join(directory, "s");
   // ssh-agent exits shortly after its child command does. `cat` exits when our pipe closes, so the agent stops even if
@@ -98,7 +98,10 @@ function endProcess(pid: number): void {
  * Waits until ssh-agent is ready and returns its process ID. The agent starts its child command only after it has
  * created the socket.
  */
-function waitForAgent(login: Login, command: ChildProcessByStdio<Writable, Readable, null>): Promise<number> {
+function waitForAgent(
+  login: SshLoginSettings,
+  command: ChildProcessByStdio<Writable, Readable, null>,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     const fail = (why: string): void => {
       clearTimeout(timer);
@@ -123,7 +126,7 @@ function waitForAgent(login: Login, command: ChildProcessByStdio<Writable, Reada
   });
 }
 
-async function addKey(login: Login, socket: string, directory: string): Promise<void> {
+async function addKey(login: SshLoginSettings, socket: string, directory: string): Promise<void> {
   const program = join(directory, "a");
   await writeAskpass(program);
   const reported = await runWithInput("ssh-add", ["-q", "-"], normalizeKeyText(login.privateKey!), {

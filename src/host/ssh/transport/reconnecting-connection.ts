@@ -1,11 +1,11 @@
 /** @module Manages the SSH connection to a host. The connection is opened on first use, and reopened if it is lost. */
 import { needsDialogue } from "../auth/become-prompt.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
-import type { ReadTimeBudget } from "../read-time-budget.ts";
+import type { SshLoginSettings } from "../login/login.ts";
+import type { HostQueryTimeBudget } from "../read-time-budget.ts";
 import type { ChannelPool } from "../shell/channel-pool.ts";
 import { createChannelPool } from "../shell/channel-pool.ts";
-import type { FactRequest, FactShell } from "../shell/fact-shell.ts";
+import type { FactShell, PersistentShellRequest } from "../shell/fact-shell.ts";
 import { openFactShell } from "../shell/fact-shell.ts";
 import type { Transport } from "./transport.ts";
 
@@ -49,7 +49,7 @@ export interface ConnectionLifecycleEvents {
    * Called with requests that were sent to the host's persistent shell but never started, and are therefore safe to
    * retry.
    */
-  unstarted(requests: readonly FactRequest[]): void;
+  unstarted(requests: readonly PersistentShellRequest[]): void;
   /** Called when the host has sent too much data. No further requests may be sent to it. */
   flooded(error: HostError): void;
 }
@@ -59,9 +59,9 @@ export interface ConnectionLifecycleEvents {
  * @param time limits how long queries in the host's persistent shell may take
  */
 export function createHostLink(
-  login: Login,
+  login: SshLoginSettings,
   transport: Transport,
-  time: ReadTimeBudget,
+  time: HostQueryTimeBudget,
   events: ConnectionLifecycleEvents,
 ): ReconnectingConnection {
   let line: ActiveConnection | undefined;

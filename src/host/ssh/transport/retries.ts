@@ -1,6 +1,6 @@
 /** @module Decides whether to retry a failed connection attempt, and how long to wait first. */
 import { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 
 /** The base delay before each retry. The last value applies to all further retries. */
 const backoffMs = [200, 400, 800, 1600, 3200];
@@ -32,7 +32,7 @@ export const retryDelay = (attempts: number): number =>
  * @param attempts the number of attempts so far
  */
 export function canRetry(
-  { retries }: Pick<Login, "retries">,
+  { retries }: Pick<SshLoginSettings, "retries">,
   failure: "dropped" | "refused",
   attempts: number,
 ): boolean {

@@ -56,13 +56,13 @@ const rawTerminal: PseudoTtyOptions = {
 const minPacketSize = 256;
 
 /** The internal fields of an `ssh2` channel, which its type declarations omit. */
-interface ChannelInternals {
+interface Ssh2ChannelInternals {
   readonly outgoing?: { readonly packetSize?: number };
 }
 
 /** Checks whether the host has requested an unusably small packet size for a stream. */
 export const hasTinyPacketSize = (stream: unknown): boolean =>
-  ((stream as ChannelInternals).outgoing?.packetSize ?? minPacketSize) < minPacketSize;
+  ((stream as Ssh2ChannelInternals).outgoing?.packetSize ?? minPacketSize) < minPacketSize;
 
 /**
  * Opens a channel that executes a command.

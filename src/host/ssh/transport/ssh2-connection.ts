@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
   type BufferedStream,
@@ -41,7 +41,11 @@ export interface MonitoredSocket {
 }
 
 /** Wraps an `ssh2` client that has just emitted `ready` as a connection. */
-export function wrapClient(client: Client, wire: MonitoredSocket, login: EffectiveLogin): Ssh2Connection {
+export function wrapClient(
+  client: Client,
+  wire: MonitoredSocket,
+  login: EffectiveLoginSettings,
+): Ssh2Connection {
   const { socket, traffic } = wire;
   const ended = deferred<HostError | undefined>();
   /** Rejects when the connection ends, which interrupts pending attempts to open a channel. */
@@ -137,10 +141,10 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
   };
 }
 
-const closedError = ({ host }: EffectiveLogin): HostError =>
+const closedError = ({ host }: EffectiveLoginSettings): HostError =>
   new HostError("closed", host, `The connection to ${host} was closed`);
 
-const lostError = (login: EffectiveLogin, reason: string): HostError =>
+const lostError = (login: EffectiveLoginSettings, reason: string): HostError =>
   new HostError(
     "lost",
     login.host,
@@ -153,7 +157,7 @@ const keepaliveTimeoutMessage = "Keepalive timeout";
 
 function openForward(
   context: Ssh2ChannelDependencies,
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   address: string,
   port: number,
 ): Promise<Duplex> {
@@ -180,7 +184,7 @@ function openForward(
 const prohibitedReason = 1;
 
 function forwardingError(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   address: string,
   port: number,
   error: Error & { reason?: unknown },
@@ -199,13 +203,13 @@ function forwardingError(
   );
 }
 
-function describeLossReason(reason: string, login: EffectiveLogin): string {
+function describeLossReason(reason: string, login: EffectiveLoginSettings): string {
   return reason === keepaliveTimeoutMessage
     ? `no response to keep-alive messages for ${login.keepalive * (login.keepaliveCount + 1)} s`
     : reason;
 }
 
-function noTerminalError({ host, becomeMethod }: EffectiveLogin): HostError {
+function noTerminalError({ host, becomeMethod }: EffectiveLoginSettings): HostError {
   return new HostError(
     "become_refused",
     host,
@@ -215,7 +219,7 @@ function noTerminalError({ host, becomeMethod }: EffectiveLogin): HostError {
 }
 
 /** The internal channel manager of an `ssh2` client, which its type declarations omit. */
-interface ClientInternals {
+interface Ssh2ClientInternals {
   _chanMgr?: { update?(id: number, channel: unknown): void };
 }
 
@@ -229,7 +233,7 @@ function watchStreams(
   client: Client,
   onStream: (stream: ClientChannel | ClientChannel["stderr"]) => void,
 ): void {
-  const channels = (client as unknown as ClientInternals)._chanMgr;
+  const channels = (client as unknown as Ssh2ClientInternals)._chanMgr;
   if (channels?.update === undefined)
     throw new Error("unsupported ssh2 version: the client has no _chanMgr.update method");
   const update = channels.update.bind(channels);

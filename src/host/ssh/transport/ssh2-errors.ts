@@ -1,8 +1,8 @@
 /** @module Translates failures of an `ssh2` login attempt into errors for the user. */
 import type { AuthenticationState } from "../auth/authentication.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { algorithmMismatchError } from "./offered-algorithms.ts";
 
 /**
@@ -30,7 +30,7 @@ export interface LoginProgress {
   wantsNewPassword: boolean;
 }
 
-export function loginTimeoutError(login: Login, { stage, reported }: LoginProgress): HostError {
+export function loginTimeoutError(login: SshLoginSettings, { stage, reported }: LoginProgress): HostError {
   const summary =
     stage === "connecting"
       ? `Failed to connect to ${login.address} port ${login.port}`
@@ -48,7 +48,7 @@ export function loginTimeoutError(login: Login, { stage, reported }: LoginProgre
  * messages from the server, which may give a reason such as an expired account (RFC 4252, 5.4).
  */
 export function closedEarlyError(
-  login: Login,
+  login: SshLoginSettings,
   progress: LoginProgress,
   authentication: AuthenticationState,
 ): Error {
@@ -61,7 +61,7 @@ export function closedEarlyError(
 }
 
 export function translateSsh2Error(
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   progress: LoginProgress,
   error: Ssh2Error,
   authentication: AuthenticationState,
@@ -88,7 +88,7 @@ export function translateSsh2Error(
   });
 }
 
-export function passwordExpiredError({ host, user }: Login, reported: string): HostError {
+export function passwordExpiredError({ host, user }: SshLoginSettings, reported: string): HostError {
   return new HostError(
     "login_refused",
     host,
@@ -97,7 +97,7 @@ export function passwordExpiredError({ host, user }: Login, reported: string): H
   );
 }
 
-function handshakeError(login: Login, error: Ssh2Error, reported: string): HostError {
+function handshakeError(login: SshLoginSettings, error: Ssh2Error, reported: string): HostError {
   const message = `The SSH handshake with ${login.address} port ${login.port} failed: ${describeSsh2Error(error)}`;
   return new HostError("unreachable", login.host, withServerMessage(message, reported), "", false, {
     cause: error,
@@ -110,7 +110,7 @@ function withServerMessage(message: string, reported: string): string {
 }
 
 /** Returns the error for a failed TCP connection, with a readable message for common error codes. */
-function connectionError(login: Login, error: Ssh2Error): HostError {
+function connectionError(login: SshLoginSettings, error: Ssh2Error): HostError {
   const where = `${login.address} port ${login.port}`;
   const known: Record<string, string> = {
     ECONNREFUSED: `${where} refused the connection`,

@@ -6,10 +6,10 @@ import ssh2 from "ssh2";
 import { fingerprint, keyType } from "../../shell/ssh-keys.ts";
 import type { AuthenticationState } from "../auth/authentication.ts";
 import { createAuthentication } from "../auth/authentication.ts";
-import type { HostKeyPolicy } from "../auth/host-key.ts";
+import type { HostKeyVerifier } from "../auth/host-key.ts";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
 import { type NegotiatedAlgorithms, offeredAlgorithms, weakAlgorithmWarnings } from "./offered-algorithms.ts";
@@ -25,10 +25,10 @@ import {
   translateSsh2Error,
 } from "./ssh2-errors.ts";
 import { type TrafficMonitor, watchTraffic } from "./traffic-monitor.ts";
-import type { AuthenticatedLogin } from "./transport.ts";
+import type { AuthenticatedSshIdentity } from "./transport.ts";
 
 /** The byte stream to a host's sshd. */
-export interface ServerStream {
+export interface SshServerStream {
   readonly stream: Duplex;
   /** Returns the exit reason and output of the proxy command, if the stream uses one and it has exited. */
   exitDetails?(): string | undefined;
@@ -37,11 +37,11 @@ export interface ServerStream {
 /**
  * Opens the stream to a host's sshd. It rejects with a HostError, or with a system error for a direct TCP connection.
  */
-export type ServerStreamOpener = (signal: AbortSignal) => Promise<ServerStream>;
+export type SshServerStreamOpener = (signal: AbortSignal) => Promise<SshServerStream>;
 
 /** The options for one login attempt. */
 export interface LoginAttemptOptions {
-  readonly open: ServerStreamOpener;
+  readonly open: SshServerStreamOpener;
   /** The host key types to prefer, in addition to the types that are already on record for this host. */
   readonly keyTypes: readonly string[];
   /** The timeout for the whole attempt in milliseconds. */
@@ -58,7 +58,7 @@ interface LoginAttemptState extends LoginProgress {
   /** The error for a rejected host key, which takes precedence over any error from `ssh2`. */
   refusedKey?: HostError;
   hostKey?: Buffer;
-  opened?: ServerStream;
+  opened?: SshServerStream;
   traffic?: TrafficMonitor;
   /**
    * The host's response to the most recently offered credential. It is kept until the authentication handler reads it.
@@ -79,7 +79,10 @@ const [maxDebugLines, maxDebugLineLength] = [32, 2000];
  * Connects to a host and authenticates.
  * @throws HandshakeDroppedError if the connection closed before the key exchange, or HostError for other failures
  */
-export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions): Promise<Ssh2Connection> {
+export async function logIn(
+  login: EffectiveLoginSettings,
+  attempt: LoginAttemptOptions,
+): Promise<Ssh2Connection> {
   const { signal } = attempt;
   const [policy, authentication] = await Promise.all([loadHostKeyPolicy(login), createAuthentication(login)]);
   const algorithms = offeredAlgorithms(login, [...policy.preferred, ...attempt.keyTypes]);
@@ -124,7 +127,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions)
   trackHandshake(client, progress, (negotiated) => {
     for (const text of weakAlgorithmWarnings(login, negotiated)) attempt.warn?.(text);
   });
-  const begin = (opened: ServerStream): void => {
+  const begin = (opened: SshServerStream): void => {
     progress.opened = opened;
     if (stop.signal.aborted) return void opened.stream.destroy();
     progress.stage = "exchanging keys";
@@ -174,11 +177,11 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttemptOptions)
  * connection.
  */
 async function openChecked(
-  open: ServerStreamOpener,
-  { checkCertificate }: HostKeyPolicy,
+  open: SshServerStreamOpener,
+  { checkCertificate }: HostKeyVerifier,
   algorithms: ssh2.Algorithms,
   signal: AbortSignal,
-): Promise<ServerStream> {
+): Promise<SshServerStream> {
   if (checkCertificate !== undefined) {
     const probe = await open(signal);
     const certificate = await probeHostCertificate(probe.stream, algorithms, signal).catch((error) => {
@@ -193,10 +196,10 @@ async function openChecked(
 }
 
 function toAuthenticatedLogin(
-  { user, port }: EffectiveLogin,
+  { user, port }: EffectiveLoginSettings,
   key: Buffer | undefined,
   hostKey: Buffer,
-): AuthenticatedLogin {
+): AuthenticatedSshIdentity {
   const text = (wire: Buffer): string => `${keyType(wire)} ${wire.toString("base64")}`;
   return { user, port, key: key === undefined ? null : text(key), hostKey: text(hostKey) };
 }
@@ -216,7 +219,7 @@ function trackHandshake(
 /** Saves the server's messages in `progress`, so that they can be quoted if authentication fails. */
 function collectServerMessages(
   client: ssh2.Client,
-  { stream }: ServerStream,
+  { stream }: SshServerStream,
   progress: LoginAttemptState,
   expired: () => void,
 ): void {
@@ -246,13 +249,13 @@ function collectServerMessages(
  * `ssh2`.
  */
 const findRootCause = (
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   { refusedKey, opened }: LoginAttemptState,
 ): HostError | undefined => refusedKey ?? proxyCommandError(login, opened);
 
 const connectConfig = (
-  login: EffectiveLogin,
-  policy: HostKeyPolicy,
+  login: EffectiveLoginSettings,
+  policy: HostKeyVerifier,
   { report }: LoginAttemptOptions,
   progress: LoginAttemptState,
 ): ssh2.ConnectConfig => ({
@@ -269,7 +272,7 @@ const connectConfig = (
 });
 
 /** Opens a direct TCP connection to a host. */
-export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<ServerStream> {
+export function openTcp(login: EffectiveLoginSettings, signal: AbortSignal): Promise<SshServerStream> {
   const stream = connectTcp({ host: login.address, port: login.port, noDelay: true });
   return new Promise((resolve, reject) => {
     signal.addEventListener("abort", () => stream.destroy(), { once: true });
@@ -284,7 +287,10 @@ export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<Ser
 /**
  * Returns an error if the proxy command has exited, which explains a failure better than the resulting connection loss.
  */
-function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefined): HostError | undefined {
+function proxyCommandError(
+  login: EffectiveLoginSettings,
+  opened: SshServerStream | undefined,
+): HostError | undefined {
   const exitDetails = opened?.exitDetails?.();
   if (exitDetails === undefined) return undefined;
   return new HostError(
@@ -296,7 +302,7 @@ function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefin
 
 /** Creates the `hostVerifier` callback for `ssh2`. It stores the accepted key or the refusal in `progress`. */
 function createHostVerifier(
-  policy: HostKeyPolicy,
+  policy: HostKeyVerifier,
   report: LoginAttemptOptions["report"],
   progress: LoginAttemptState,
 ) {
@@ -311,7 +317,7 @@ function createHostVerifier(
 
 function createAuthHandler(
   authentication: AuthenticationState,
-  policy: HostKeyPolicy,
+  policy: HostKeyVerifier,
   progress: LoginAttemptState,
   report: LoginAttemptOptions["report"],
   failed: (error: unknown) => void,

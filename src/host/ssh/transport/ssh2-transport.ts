@@ -5,9 +5,9 @@ import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { keyTypeRounds } from "../auth/host-key.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login.ts";
 import { HostError, programRefusedError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createJumpHostPool, type JumpHostLease, type JumpHostPool } from "./jump-host-pool.ts";
@@ -16,8 +16,8 @@ import { startProxyCommand } from "./proxy-command.ts";
 import { canRetry, retryDelay, wasRefused, withAttemptCount } from "./retries.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 import { HandshakeDroppedError } from "./ssh2-errors.ts";
-import { logIn, openTcp, type ServerStreamOpener } from "./ssh2-login.ts";
-import type { LoginWarning, Transport } from "./transport.ts";
+import { logIn, openTcp, type SshServerStreamOpener } from "./ssh2-login.ts";
+import type { LoginSettingsWarning, Transport } from "./transport.ts";
 
 export interface Ssh2TransportOptions {
   /** Supplies the passphrase for an encrypted key if the SSH settings do not include it. */
@@ -25,7 +25,7 @@ export interface Ssh2TransportOptions {
   /** The maximum number of SSH handshakes that run at the same time (default: 64). */
   readonly handshakes?: number;
   /** Receives warnings about SSH settings, such as weak algorithms, each time a connection is opened. */
-  warn?(warning: LoginWarning): void;
+  warn?(warning: LoginSettingsWarning): void;
   /** Receives progress events while connecting, such as host key checks, offered credentials and retries. */
   readonly report?: HostEventReporter;
 }
@@ -81,7 +81,7 @@ const describeRoute = (via: Exclude<JumpHostRoute["via"], "network">): string =>
 function createStreamOpener(
   { login, via }: JumpHostRoute,
   jumpHost: JumpHostLease | undefined,
-): ServerStreamOpener {
+): SshServerStreamOpener {
   if (jumpHost) {
     return async () => ({
       stream: await jumpHost.connection.forward(login.address, login.port).catch((error) => {
@@ -98,7 +98,7 @@ function createStreamOpener(
 
 async function acquireJumpHost(
   jumpHosts: JumpHostPool,
-  login: EffectiveLogin,
+  login: EffectiveLoginSettings,
   jumpHost: JumpHostRoute,
   signal: AbortSignal,
 ): Promise<JumpHostLease> {
@@ -110,7 +110,7 @@ async function acquireJumpHost(
 }
 
 /** Wraps a jump host's error so that it is reported for the target host. The message names both hosts. */
-function wrapJumpHostError(login: EffectiveLogin, error: unknown): unknown {
+function wrapJumpHostError(login: EffectiveLoginSettings, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
   return new HostError(error.code, login.host, message, error.advice, false, { cause: error });
@@ -125,8 +125,8 @@ function collectWarnings({ login, via }: JumpHostRoute): readonly string[] {
 
 /** Connects and authenticates, retrying transient failures until the connect timeout expires. */
 async function logInWithRetries(
-  login: EffectiveLogin,
-  open: ServerStreamOpener,
+  login: EffectiveLoginSettings,
+  open: SshServerStreamOpener,
   signal: AbortSignal,
   { report, warn }: Ssh2TransportOptions,
 ): Promise<Ssh2Connection> {
@@ -163,19 +163,19 @@ async function logInWithRetries(
   }
 }
 
-const finalError = (login: Login, error: unknown, attempts: number): HostError =>
+const finalError = (login: SshLoginSettings, error: unknown, attempts: number): HostError =>
   error instanceof HandshakeDroppedError
     ? handshakeDroppedError(login, attempts, error)
     : withAttemptCount(toHostError(login, error), attempts);
 
 /** Converts an unexpected error to a HostError, so that the message names the host. */
-function toHostError(login: Login, error: unknown): HostError {
+function toHostError(login: SshLoginSettings, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to log in to ${login.host}: ${systemReason(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
-function handshakeDroppedError(login: Login, attempts: number, cause: Error): HostError {
+function handshakeDroppedError(login: SshLoginSettings, attempts: number, cause: Error): HostError {
   return new HostError(
     "unreachable",
     login.host,

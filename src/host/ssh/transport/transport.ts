@@ -5,10 +5,10 @@
  * tests the behaviour that every implementation must provide.
  */
 import type { HostError } from "../host-error.ts";
-import type { Login } from "../login/login.ts";
+import type { SshLoginSettings } from "../login/login.ts";
 
 /** A warning about a host's SSH settings. It does not prevent the connection attempt. */
-export interface LoginWarning {
+export interface LoginSettingsWarning {
   /** The topic of the warning: an ignored `ssh_config` directive, or weak algorithms. */
   readonly about: "ssh_config" | "algorithms";
   readonly text: string;
@@ -22,14 +22,14 @@ export interface Transport {
    * @throws HostError with a code such as `unreachable`, `login_refused`, `login_settings`, `host_key_changed` or
    *   `host_key_unknown`
    */
-  connect(login: Login, signal: AbortSignal): Promise<Connection>;
+  connect(login: SshLoginSettings, signal: AbortSignal): Promise<Connection>;
 }
 
 /**
  * The user, port and keys that a connection actually used after `ssh_config` was applied. Keys have the form
  * `TYPE BASE64`.
  */
-export interface AuthenticatedLogin {
+export interface AuthenticatedSshIdentity {
   readonly user: string;
   readonly port: number;
   /**
@@ -43,7 +43,7 @@ export interface AuthenticatedLogin {
 /** An authenticated connection to a host. */
 export interface Connection {
   /** The user, port and keys that were used to log in. Not set for the local transport. */
-  readonly authenticated?: AuthenticatedLogin;
+  readonly authenticated?: AuthenticatedSshIdentity;
   /**
    * Runs `command` with the login shell on a new channel.
    * @param terminal whether to allocate a raw terminal without echo. All output then arrives on `stdout`, and

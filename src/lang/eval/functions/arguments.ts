@@ -7,7 +7,7 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { isElements, isEntries } from "../../../values/nested-values.ts";
 import { dynamicType, numberType, stringType, type Type } from "../../../values/type.ts";
 import { numberValue, stringValue, type Value } from "../../../values/value.ts";
-import type { PatternError } from "../../regexp/go-regexp.ts";
+import type { RegExpSyntaxError } from "../../regexp/go-regexp.ts";
 import {
   type EagerFunction,
   type FunctionError,
@@ -31,7 +31,7 @@ export const collectionParameter = (name: string): FunctionParameter =>
   parameter(name, dynamicType, passThroughElements);
 
 /** Creates the error for an argument that is not a valid regular expression. */
-export const invalidPatternError = ({ problem }: PatternError, argument: number): FunctionError =>
+export const invalidPatternError = ({ problem }: RegExpSyntaxError, argument: number): FunctionError =>
   functionError(`invalid regexp pattern: ${problem}`, argument);
 
 /** Returns the value of a string argument. */

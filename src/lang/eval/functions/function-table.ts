@@ -19,11 +19,11 @@ import { sensitivityFunctions } from "./sensitivity.ts";
 import { setFunctions } from "./sets.ts";
 import { stringFunctions } from "./strings.ts";
 import { templateFunctions } from "./templates.ts";
-import { type Clock, timeFunctions } from "./time.ts";
+import { type TimestampFunctionClock, timeFunctions } from "./time.ts";
 import { errorFunctions } from "./try-and-can.ts";
 import { yamlFunctions } from "./yaml.ts";
 
-export interface FunctionTableOptions extends Clock {
+export interface FunctionTableOptions extends TimestampFunctionClock {
   /** The absolute directory against which functions such as `file` resolve relative paths. */
   readonly baseDirectory: string;
   /** Additional provider-defined functions, with fully qualified names such as `provider::conn3x::NAME`. */
@@ -63,7 +63,7 @@ export function createFunctionTable(options: FunctionTableOptions): ReadonlyMap<
   return table;
 }
 
-function uuid({ now }: Clock): FunctionDefinition {
+function uuid({ now }: TimestampFunctionClock): FunctionDefinition {
   return {
     name: "uuid",
     params: [],

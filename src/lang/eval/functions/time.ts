@@ -189,7 +189,7 @@ function formatVerb(verb: string, time: ParsedTimestamp): string | FunctionError
 }
 
 /** The times that `plantimestamp()` and `timestamp()` return. */
-export interface Clock {
+export interface TimestampFunctionClock {
   /** The time at which the plan was created. If it is undefined, `plantimestamp()` returns an unknown value. */
   readonly planTime?: Date;
   /** The time that `timestamp()` returns. It is undefined during planning, which makes the result unknown. */
@@ -198,7 +198,7 @@ export interface Clock {
 
 const formatToSeconds = (date: Date): string => date.toISOString().replace(/\.\d+Z$/, "Z");
 
-export function timeFunctions({ planTime, now }: Clock): readonly EagerFunction[] {
+export function timeFunctions({ planTime, now }: TimestampFunctionClock): readonly EagerFunction[] {
   const current = (name: string, date: Date | undefined): EagerFunction => ({
     name,
     params: [],

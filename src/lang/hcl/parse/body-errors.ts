@@ -190,7 +190,7 @@ export function failUnclosedBlock(
   );
 }
 
-interface SyntaxFixSuggestion {
+interface MissingBraceHint {
   /** The offset in the source text where the closing brace is probably missing. */
   readonly at: number;
   readonly text: string;
@@ -204,7 +204,7 @@ function guessFromItems(
   p: Parser,
   opener: number,
   items: readonly (Attribute | Block)[],
-): SyntaxFixSuggestion | undefined {
+): MissingBraceHint | undefined {
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
   if (item === undefined) return undefined;
@@ -221,7 +221,7 @@ const maximumGuesses = 20;
 /**
  * Guesses which nested block is missing its `}`, by finding the first pair of braces whose indentation does not match.
  */
-function guessFromBraces(p: Parser, opener: number): SyntaxFixSuggestion | undefined {
+function guessFromBraces(p: Parser, opener: number): MissingBraceHint | undefined {
   const { kinds, starts, count } = p.tokens;
   if (p.diagnostics.length >= maximumGuesses) return undefined;
   for (let at = opener + 1; at < count; at++) {

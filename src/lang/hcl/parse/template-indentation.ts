@@ -1,7 +1,7 @@
 /** @module Removes the common indentation from the lines of a `<<-` heredoc. */
 import { countCharacters, iterateCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { leadingWhiteSpace } from "../scan/characters.ts";
-import type { TemplatePiece } from "./template-tree.ts";
+import type { UnassembledTemplatePart } from "./template-tree.ts";
 
 /**
  * Removes the indentation of the least indented line from every line of a heredoc.
@@ -11,7 +11,7 @@ import type { TemplatePiece } from "./template-tree.ts";
  *
  * @param pieces the pieces of the heredoc, which are modified in place
  */
-export function removeCommonIndentation(pieces: TemplatePiece[]): void {
+export function removeCommonIndentation(pieces: UnassembledTemplatePart[]): void {
   const lineStarts: number[] = [];
   let least = Number.POSITIVE_INFINITY;
   let atLineStart = true;

@@ -88,13 +88,13 @@ function closeSequence(p: Parser, opener: number, templateCloser: TokenKind): bo
 }
 
 /** A `%{…}` template directive without its source location and its `~` whitespace markers. */
-type DirectiveContent = TemplateDirective extends infer D
+type TemplateDirectiveContent = TemplateDirective extends infer D
   ? D extends TemplateDirective
     ? Omit<D, "strip" | keyof SourceRange>
     : never
   : never;
 
-function parseDirective(p: Parser, parseExpression: ExpressionParser): DirectiveContent | undefined {
+function parseDirective(p: Parser, parseExpression: ExpressionParser): TemplateDirectiveContent | undefined {
   const keyword = peek(p) === TokenKind.Identifier ? tokenText(p) : "";
   switch (keyword) {
     case "if":
@@ -118,7 +118,7 @@ function parseDirective(p: Parser, parseExpression: ExpressionParser): Directive
   return undefined;
 }
 
-function parseFor(p: Parser, parseExpression: ExpressionParser): DirectiveContent {
+function parseFor(p: Parser, parseExpression: ExpressionParser): TemplateDirectiveContent {
   const names = parseForNames(p, "a for directive", "%{ for NAME in COLLECTION }");
   const collection = p.failed ? placeholder(p) : parseExpression(p);
   return { kind: "for", ...names, collection };

@@ -18,7 +18,7 @@ import { checkDepth, describeLine, fail, type Parser } from "./parser.ts";
 /**
  * A piece of literal text, an interpolation or a single `%{…}` directive, before the template is assembled into a tree.
  */
-export type TemplatePiece = TemplateLiteral | TemplateInterpolation | TemplateDirective;
+export type UnassembledTemplatePart = TemplateLiteral | TemplateInterpolation | TemplateDirective;
 
 /** A single `%{ … }` sequence: `if`, `else`, `endif`, `for` or `endfor`. */
 export type TemplateDirective = SourceRange & { readonly strip: TemplateStripMarkers } & (
@@ -50,7 +50,11 @@ interface UnclosedDirective {
  * Builds a template's syntax tree from a flat list of text, interpolations and directives. If the directives do not
  * match, such as an `if` without `endif`, it reports an error and returns a partial tree.
  */
-export function buildTemplate(p: Parser, pieces: readonly TemplatePiece[], opener: number): TemplatePart[] {
+export function buildTemplate(
+  p: Parser,
+  pieces: readonly UnassembledTemplatePart[],
+  opener: number,
+): TemplatePart[] {
   const root: TemplatePart[] = [];
   const open: UnclosedDirective[] = [];
   const parts = (): TemplatePart[] => open[open.length - 1]?.parts ?? root;

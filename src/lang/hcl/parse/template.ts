@@ -23,7 +23,7 @@ import {
 } from "./parser.ts";
 import { removeCommonIndentation } from "./template-indentation.ts";
 import { parseSequence } from "./template-sequence.ts";
-import { buildTemplate, type TemplatePiece } from "./template-tree.ts";
+import { buildTemplate, type UnassembledTemplatePart } from "./template-tree.ts";
 
 /** Parses the quoted template or heredoc at the current position. */
 export function parseTemplate(p: Parser, parseExpression: ExpressionParser): TemplateExpression {
@@ -82,7 +82,7 @@ export function parseParts(
   indented: boolean,
   parseExpression: ExpressionParser,
 ): TemplatePart[] {
-  const pieces: TemplatePiece[] = [];
+  const pieces: UnassembledTemplatePart[] = [];
   let height = 0;
   let stripNext = false;
   let brokenLines = 0;
@@ -120,7 +120,7 @@ export function parseParts(
 function parseText(
   p: Parser,
   kind: TokenKind,
-  pieces: TemplatePiece[],
+  pieces: UnassembledTemplatePart[],
   strip: boolean,
   indented: boolean,
 ): void {
@@ -147,7 +147,7 @@ function parseText(
 }
 
 /** Strips trailing whitespace from the text before a `${~` or `%{~`. As in HCL, at most one line is affected. */
-function stripLast(pieces: TemplatePiece[]): void {
+function stripLast(pieces: UnassembledTemplatePart[]): void {
   const last = pieces[pieces.length - 1];
   if (last?.kind === "literal") pieces[pieces.length - 1] = { ...last, value: trimEnd(last.value) };
 }
@@ -156,8 +156,8 @@ function stripLast(pieces: TemplatePiece[]): void {
  * Merges adjacent pieces of literal text in a template. Call it only after `~` whitespace stripping and heredoc
  * indentation have been processed, because both work on the separate pieces.
  */
-function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
-  const melded: TemplatePiece[] = [];
+function mergeLiterals(pieces: readonly UnassembledTemplatePart[]): UnassembledTemplatePart[] {
+  const melded: UnassembledTemplatePart[] = [];
   for (let at = 0; at < pieces.length; at++) {
     const piece = pieces[at]!;
     if (piece.kind !== "literal") {
@@ -179,8 +179,8 @@ function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
  * Removes empty pieces of literal text from a template. If only a single interpolation would remain, one empty piece is
  * kept, so that `" ${~ x}"` still converts `x` to a string.
  */
-function withoutEmpty(pieces: readonly TemplatePiece[]): readonly TemplatePiece[] {
-  const isEmpty = (piece: TemplatePiece): boolean => piece.kind === "literal" && piece.value === "";
+function withoutEmpty(pieces: readonly UnassembledTemplatePart[]): readonly UnassembledTemplatePart[] {
+  const isEmpty = (piece: UnassembledTemplatePart): boolean => piece.kind === "literal" && piece.value === "";
   if (!pieces.some(isEmpty)) return pieces;
   const rest = pieces.filter((piece) => !isEmpty(piece));
   if (rest.length !== 1 || rest[0]!.kind !== "interpolation") return rest;

@@ -5,7 +5,7 @@
  */
 
 import { TokenKind } from "../scan/tokens.ts";
-import type { Expression, NumberLiteral, SplatExpression, SplatStep } from "../syntax-tree.ts";
+import type { Expression, NumberLiteral, SplatAccessStep, SplatExpression } from "../syntax-tree.ts";
 import { failInBrackets, parseInBrackets, recoverInList } from "./error-recovery.ts";
 import {
   accept,
@@ -40,7 +40,7 @@ export function parseTraversals(
   return expression;
 }
 
-function apply(p: Parser, source: Expression, step: SplatStep): Expression {
+function apply(p: Parser, source: Expression, step: SplatAccessStep): Expression {
   const range = { file: p.file, start: source.start, end: p.lastEnd };
   switch (step.kind) {
     case "attribute": {
@@ -62,7 +62,7 @@ function parseStep(
   p: Parser,
   parseExpression: ExpressionParser,
   inAttributeSplat: boolean,
-): SplatStep | undefined {
+): SplatAccessStep | undefined {
   const start = tokenStart(p);
   p.height = 0;
   if (peek(p) === TokenKind.OpenBracket) return parseIndex(p, parseExpression, start);
@@ -89,7 +89,7 @@ function parseStep(
   return undefined;
 }
 
-function parseLegacyIndex(p: Parser, start: number): SplatStep {
+function parseLegacyIndex(p: Parser, start: number): SplatAccessStep {
   const numberStart = tokenStart(p);
   const text = tokenText(p);
   advance(p);
@@ -108,7 +108,11 @@ function parseLegacyIndex(p: Parser, start: number): SplatStep {
   return { kind: "index", key, legacy: true, file: p.file, start, end: p.lastEnd };
 }
 
-function parseIndex(p: Parser, parseExpression: ExpressionParser, start: number): SplatStep | undefined {
+function parseIndex(
+  p: Parser,
+  parseExpression: ExpressionParser,
+  start: number,
+): SplatAccessStep | undefined {
   const opener = p.at;
   advance(p);
   if (peek(p) === TokenKind.Star) {
@@ -149,8 +153,8 @@ function finishSplat(
   form: SplatExpression["form"],
   parseExpression: ExpressionParser,
   start: number,
-): SplatStep {
-  const steps: SplatStep[] = [];
+): SplatAccessStep {
+  const steps: SplatAccessStep[] = [];
   let height = 0;
   if (!enterNesting(p)) return { kind: "splat", form, steps, file: p.file, start, end: p.lastEnd };
   while (!p.failed) {

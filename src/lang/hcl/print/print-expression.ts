@@ -7,8 +7,8 @@ import type {
   FunctionCall,
   ObjectExpression,
   ObjectItem,
+  SplatAccessStep,
   SplatExpression,
-  SplatStep,
 } from "../syntax-tree.ts";
 import {
   concatenate,
@@ -157,12 +157,12 @@ function printSplat({ form, source, steps }: SplatExpression): PrintedFragment {
   return concatenate(printSource(source, byDot), byDot ? ".*" : "[*]", ...printSteps(steps));
 }
 
-const isLegacyIndex = (step: SplatStep | undefined): boolean => step?.kind === "index" && step.legacy;
+const isLegacyIndex = (step: SplatAccessStep | undefined): boolean => step?.kind === "index" && step.legacy;
 
-const printSteps = (steps: readonly SplatStep[]): PrintedFragment[] =>
+const printSteps = (steps: readonly SplatAccessStep[]): PrintedFragment[] =>
   steps.map((step, index) => printStep(step, !isLegacyIndex(steps[index - 1])));
 
-function printStep(step: SplatStep, mayBeLegacy: boolean): PrintedFragment {
+function printStep(step: SplatAccessStep, mayBeLegacy: boolean): PrintedFragment {
   switch (step.kind) {
     case "attribute":
       return fragment(`.${step.name}`);

@@ -11,8 +11,8 @@ import {
   withFailureCause,
 } from "../../framework/index.ts";
 import { listRemovedKeys, revokeKeys } from "./edit.ts";
-import { type AdditionalKeyFile, type KeyFiles, locateKeyFile } from "./facts.ts";
-import type { AuthorizedKey } from "./schema.ts";
+import { type AdditionalKeyFile, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 export const getFileLines = ({ found }: AdditionalKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
@@ -20,20 +20,23 @@ export const getFileLines = ({ found }: AdditionalKeyFile): readonly TextLine[] 
 /**
  * Returns the user's secondary key files, such as `authorized_keys2`, excluding files that are shared with other users.
  */
-export const listPerUserFiles = ({ others }: KeyFiles): readonly AdditionalKeyFile[] =>
+export const listPerUserFiles = ({ others }: UserAuthorizedKeysFiles): readonly AdditionalKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
 /** Checks whether a secondary key file, such as `authorized_keys2`, contains an SSH key that must be revoked. */
 export const hasRevokedLine = (
   file: AdditionalKeyFile,
-  desired: AuthorizedKey,
-  prior?: AuthorizedKey,
+  desired: AuthorizedKeyStepValues,
+  prior?: AuthorizedKeyStepValues,
 ): boolean => revokeKeys(getFileLines(file), desired, prior).length < getFileLines(file).length;
 
 const formatPathSetting = ({ path }: AdditionalKeyFile): string => `path = ${quoted(path)}`;
 
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
-export function checkFileIsUsed(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {
+export function checkFileIsUsed(
+  facts: UserAuthorizedKeysFiles,
+  desired: AuthorizedKeyStepValues,
+): Diagnostic | undefined {
   if (!facts.isIgnored || desired.state === "absent") return undefined;
   // Shared files are not suggested, because a key in one could also log in as other users.
   const [file] = listPerUserFiles(facts);
@@ -47,9 +50,9 @@ export function checkFileIsUsed(facts: KeyFiles, desired: AuthorizedKey): Diagno
  * sshd reads. During apply, this warning becomes an error.
  */
 export function checkRevocation(
-  facts: KeyFiles,
-  desired: AuthorizedKey,
-  prior?: AuthorizedKey,
+  facts: UserAuthorizedKeysFiles,
+  desired: AuthorizedKeyStepValues,
+  prior?: AuthorizedKeyStepValues,
 ): Diagnostic | undefined {
   const problem = (detail: string) => warningAt("key", "key-revocation-failed", "Cannot revoke key", detail);
   const revokes =
@@ -73,7 +76,10 @@ export function checkRevocation(
  * Warns if `exclusive = true` leaves unmanaged SSH keys in place because they are in a key file that several users
  * share.
  */
-export const warnAboutSharedFiles = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
+export const warnAboutSharedFiles = (
+  { others }: UserAuthorizedKeysFiles,
+  desired: AuthorizedKeyStepValues,
+): readonly Diagnostic[] =>
   others
     .filter((file) => desired.exclusive === true && file.isShared && hasRevokedLine(file, desired))
     .map((file) =>

@@ -40,8 +40,8 @@ import {
   formatKeyLine,
   getKeyFingerprint,
   isBlankOrComment,
-  type KeyLine,
   parseKeyLines,
+  type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
 import { editSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
@@ -61,10 +61,10 @@ import {
   revokeKeys,
 } from "./edit.ts";
 import { checkExistingKeyOptions } from "./existing-keys.ts";
-import { getKeyFileId, type KeyFiles, keyFileFacts, locateKeyFile } from "./facts.ts";
+import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import { keyMembers, withoutKeysDeclaredIn } from "./key-tracking.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
-import type { AuthorizedKey } from "./schema.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
 import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 
@@ -129,7 +129,7 @@ export const authorizedKeyKind = defineStep({
   display: { title: ({ settings }) => `for ${settings.user}` },
 });
 
-const hashKeys = (keys: readonly KeyLine[]): string =>
+const hashKeys = (keys: readonly SshPublicKeyLine[]): string =>
   createHash("sha256")
     .update(
       keys
@@ -140,7 +140,7 @@ const hashKeys = (keys: readonly KeyLine[]): string =>
     .digest("hex")
     .slice(0, 12);
 
-const addsKeys = (settings: AuthorizedKey): boolean =>
+const addsKeys = (settings: AuthorizedKeyStepValues): boolean =>
   settings.state !== "absent" && parseDeclaredKeys(settings).length > 0;
 
 const hasKnownKeySettings = ({
@@ -149,7 +149,7 @@ const hasKnownKeySettings = ({
   state,
   exclusive,
   replace_existing_options,
-}: AuthorizedKey): boolean =>
+}: AuthorizedKeyStepValues): boolean =>
   ![key, options, state, exclusive, replace_existing_options].some((value) => value instanceof Unknown);
 
 function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagnostic[] {
@@ -171,7 +171,7 @@ function checkPlan({
   facts,
   prior,
   context,
-}: CheckRequest<AuthorizedKeySettings, KeyFiles>): readonly Diagnostic[] {
+}: CheckRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Diagnostic[] {
   if (context === undefined) return [];
   if (!hasKnownKeySettings(planned)) return warnAboutSharedPath(facts, planned);
   const existing = checkExistingKeyOptions(facts, planned, prior);
@@ -188,7 +188,7 @@ function checkPlan({
 function readValues({
   settings,
   facts,
-}: ReadRequest<AuthorizedKeySettings, KeyFiles>): PartialValues<AuthorizedKeySettings> {
+}: ReadRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): PartialValues<AuthorizedKeySettings> {
   const others = listPerUserFiles(facts).flatMap(getFileLines);
   const remainingLines = new Set(revokeKeys(others, settings));
   const lines = [...facts.lines, ...others.filter((line) => !remainingLines.has(line))];
@@ -198,7 +198,7 @@ function readValues({
   const hasOthers =
     isUnverified || lines.filter(({ text }) => !isBlankOrComment(text)).length > entries.length;
   const hasOptions = settings.options !== null;
-  const format = (entry: KeyLine) => formatKeyLine(hasOptions ? { ...entry, before: [] } : entry);
+  const format = (entry: SshPublicKeyLine) => formatKeyLine(hasOptions ? { ...entry, before: [] } : entry);
   const otherOptions = hasOptions
     ? entries.map(formatKeyOptions).find((one) => one !== settings.options)
     : undefined;
@@ -218,7 +218,7 @@ function applyKeys({
   desired,
   facts,
   prior,
-}: ApplyRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
+}: ApplyRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
   const existing = checkExistingKeyOptions(facts, desired, facts.stored);
   if (existing !== undefined) return [asRefusal(existing)];
   const home = facts.missingHome;
@@ -236,7 +236,7 @@ function deleteKeys({
   prior,
   facts,
   createdContainer,
-}: DeleteRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
+}: DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
   if (!addsKeys(prior)) return [];
   const editable = { ...facts, others: listPerUserFiles(facts) };
   return writeKeys(
@@ -248,9 +248,9 @@ function deleteKeys({
 }
 
 function writeKeys(
-  desired: AuthorizedKey,
-  facts: KeyFiles,
-  prior?: AuthorizedKey,
+  desired: AuthorizedKeyStepValues,
+  facts: UserAuthorizedKeysFiles,
+  prior?: AuthorizedKeyStepValues,
   createdFile?: boolean,
 ): readonly Operation[] {
   const getPriorForFile = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
@@ -289,7 +289,7 @@ const extraKeysDifference: Difference = {
  * Returns the authorized keys that are not in the configuration, which `exclusive = true` removes. Each result has a
  * `path` only if the key is in a secondary file, such as `authorized_keys2`.
  */
-function findExtraKeys(facts: KeyFiles, settings: AuthorizedKey) {
+function findExtraKeys(facts: UserAuthorizedKeysFiles, settings: AuthorizedKeyStepValues) {
   const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));
   const others = listPerUserFiles(facts).map((file) => ({ lines: getFileLines(file), path: file.path }));
   return [{ lines: facts.lines, path: undefined }, ...others].flatMap(({ lines, path }) =>
@@ -299,7 +299,7 @@ function findExtraKeys(facts: KeyFiles, settings: AuthorizedKey) {
   );
 }
 
-function describeRemoval(entry: KeyLine, path: string | undefined): string {
+function describeRemoval(entry: SshPublicKeyLine, path: string | undefined): string {
   const from = path === undefined ? "" : ` from ${quoted(path)}`;
   return `removes the key ${getKeyFingerprint(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
 }
@@ -308,7 +308,10 @@ function describeRemoval(entry: KeyLine, path: string | undefined): string {
  * Describes the unmanaged SSH keys that `exclusive = true` will remove. The output never includes lines that are not
  * valid keys, because they could contain secrets.
  */
-function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly Difference[] {
+function describeExtraKeys(
+  facts: UserAuthorizedKeysFiles,
+  settings: AuthorizedKeyStepValues,
+): readonly Difference[] {
   const keys = findExtraKeys(facts, settings).map(({ entry, path }) => {
     const file = path === undefined ? "The file" : `The file ${excerpt(path)}`;
     const comment = entry.comment === "" ? "" : ` (${excerpt(entry.comment)})`;
@@ -335,7 +338,10 @@ function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly D
   return differences.length > 0 ? differences : [unverified];
 }
 
-function describeRemovedKeys(facts: KeyFiles, settings: AuthorizedKey): SideEffects | undefined {
+function describeRemovedKeys(
+  facts: UserAuthorizedKeysFiles,
+  settings: AuthorizedKeyStepValues,
+): SideEffects | undefined {
   if (!hasKnownKeySettings(settings) || settings.state === "absent" || settings.exclusive !== true)
     return undefined;
   const text = findExtraKeys(facts, settings).map(({ entry, path }) => describeRemoval(entry, path));

@@ -7,19 +7,19 @@ import { definiteValue, subtractStrings, type TextLine } from "../../framework/i
 import {
   formatKeyLine,
   isBlankOrComment,
-  type KeyLine,
   parseKeyLine,
   parseKeyLines,
+  type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
 import { insertLines } from "../shared/openssh/ssh-file.ts";
-import type { AuthorizedKey } from "./schema.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 /** The settings that determine how an `authorized_keys` file is edited. */
-export type DeclaredKeys = Pick<AuthorizedKey, "key"> &
-  Partial<Pick<AuthorizedKey, "options" | "state" | "exclusive">>;
+export type AuthorizedKeysEditSettings = Pick<AuthorizedKeyStepValues, "key"> &
+  Partial<Pick<AuthorizedKeyStepValues, "options" | "state" | "exclusive">>;
 
 /** Parses the keys that a step declares. If `options` is set, it replaces the options of each key. */
-export function parseDeclaredKeys(settings: DeclaredKeys): readonly KeyLine[] {
+export function parseDeclaredKeys(settings: AuthorizedKeysEditSettings): readonly SshPublicKeyLine[] {
   const keys = parseKeyLines(definiteValue(settings.key));
   const { options } = settings;
   return typeof options === "string"
@@ -27,19 +27,25 @@ export function parseDeclaredKeys(settings: DeclaredKeys): readonly KeyLine[] {
     : keys;
 }
 
-export const formatKeyOptions = ({ before }: KeyLine): string => before.join(" ");
+export const formatKeyOptions = ({ before }: SshPublicKeyLine): string => before.join(" ");
 
 /** Returns the keys (`TYPE BASE64`) that are in the prior state but are no longer declared. */
-export function listRemovedKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
-  const names = (settings: DeclaredKeys) => parseDeclaredKeys(settings).map(({ key }) => key);
+export function listRemovedKeys(
+  desired: AuthorizedKeysEditSettings,
+  prior: AuthorizedKeysEditSettings | undefined,
+): readonly string[] {
+  const names = (settings: AuthorizedKeysEditSettings) => parseDeclaredKeys(settings).map(({ key }) => key);
   return prior === undefined || prior.state === "absent" ? [] : subtractStrings(names(prior), names(desired));
 }
 
-export const parseKeyEntries = (lines: readonly TextLine[]): readonly KeyLine[] =>
+export const parseKeyEntries = (lines: readonly TextLine[]): readonly SshPublicKeyLine[] =>
   lines.flatMap(({ text }) => parseKeyLine(text) ?? []);
 
 /** Returns the entries of an `authorized_keys` file that match one of the configured SSH keys. */
-export function findDeclaredEntries(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
+export function findDeclaredEntries(
+  lines: readonly TextLine[],
+  settings: AuthorizedKeysEditSettings,
+): readonly SshPublicKeyLine[] {
   const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));
   return parseKeyEntries(lines).filter(({ key }) => declaredKeys.has(key));
 }
@@ -51,8 +57,8 @@ export function findDeclaredEntries(lines: readonly TextLine[], settings: Declar
  */
 export function editKeys(
   lines: readonly TextLine[],
-  desired: DeclaredKeys,
-  prior?: DeclaredKeys,
+  desired: AuthorizedKeysEditSettings,
+  prior?: AuthorizedKeysEditSettings,
 ): readonly TextLine[] {
   const managed = new Set([
     ...parseDeclaredKeys(desired).map(({ key }) => key),
@@ -81,8 +87,8 @@ export function editKeys(
  */
 export function revokeKeys(
   lines: readonly TextLine[],
-  desired: DeclaredKeys,
-  prior?: DeclaredKeys,
+  desired: AuthorizedKeysEditSettings,
+  prior?: AuthorizedKeysEditSettings,
 ): readonly TextLine[] {
   const [keys, former] = [parseDeclaredKeys(desired), listRemovedKeys(desired, prior)];
   const isExclusive = desired.exclusive === true && desired.state !== "absent";

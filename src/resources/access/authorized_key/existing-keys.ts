@@ -8,8 +8,8 @@ import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts
 import { getKeyFingerprint } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { findDeclaredEntries, formatKeyOptions, parseDeclaredKeys } from "./edit.ts";
-import type { KeyFiles } from "./facts.ts";
-import type { AuthorizedKey } from "./schema.ts";
+import type { UserAuthorizedKeysFiles } from "./facts.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 /**
  * Returns an error if a newly declared key is already authorized with options that differ from the step's `options`.
@@ -17,9 +17,9 @@ import type { AuthorizedKey } from "./schema.ts";
  * @param prior the prior state, whose keys the step already manages
  */
 export function checkExistingKeyOptions(
-  facts: KeyFiles,
-  desired: AuthorizedKey,
-  prior?: AuthorizedKey,
+  facts: UserAuthorizedKeysFiles,
+  desired: AuthorizedKeyStepValues,
+  prior?: AuthorizedKeyStepValues,
 ): Diagnostic | undefined {
   const mayReplace = desired.exclusive === true || desired.replace_existing_options === true;
   if (typeof desired.options !== "string" || mayReplace || desired.state === "absent") return undefined;

@@ -17,15 +17,15 @@ import {
 import {
   buildSshFileQuery,
   createLocator,
+  type OpensshFileFacts,
   parseFile,
   parseSshFile,
-  type SshFile,
   type SshFileLocation,
   splitHomeLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
 import otherKeyFilesLibrary from "./other-key-files.sh";
-import type { AuthorizedKey } from "./schema.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 export const locateKeyFile = createLocator("authorized_keys");
 
@@ -33,7 +33,7 @@ export const locateKeyFile = createLocator("authorized_keys");
  * Returns an identifier for the step's `authorized_keys` file. Setting `path` to the default location, such as
  * `/home/alice/.ssh/authorized_keys`, gives the same identifier as omitting `path`.
  */
-export function getKeyFileId(settings: AuthorizedKey): string {
+export function getKeyFileId(settings: AuthorizedKeyStepValues): string {
   const home = conventionalHome(settings.user);
   return locateKeyFile(
     settings.path === `${home}/.ssh/authorized_keys` ? { ...settings, path: null } : settings,
@@ -47,11 +47,11 @@ export interface AdditionalKeyFile {
    * Whether sshd reads this same file for all users, in which case its keys can also be used to log in as other users.
    */
   readonly isShared: boolean;
-  readonly found: ReadResult<SshFile>;
+  readonly found: ReadResult<OpensshFileFacts>;
 }
 
 /** The key file that a step writes, together with the other key files that sshd reads for the same user. */
-export interface KeyFiles extends SshFile {
+export interface UserAuthorizedKeysFiles extends OpensshFileFacts {
   /** The user's secondary key files, such as `authorized_keys2`. The list is empty if the step sets `path`. */
   readonly others: readonly AdditionalKeyFile[];
   /** Whether sshd ignores the managed key file because `AuthorizedKeysFile` does not list it. */
@@ -70,10 +70,10 @@ export interface KeyFiles extends SshFile {
    * The step's complete prior state, including any SSH keys that other steps also manage. It is only set during an
    * update or destroy.
    */
-  readonly stored?: AuthorizedKey;
+  readonly stored?: AuthorizedKeyStepValues;
 }
 
-export const keyFileFacts: FactQuery<KeyFiles, string, SshFileLocation> = {
+export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLocation> = {
   subject: locateKeyFile,
   hidesResponse: true,
   maxResponseBytes: (subjects) => maxContentsResponseBytes(subjects + 1),
@@ -103,10 +103,10 @@ export const keyFileFacts: FactQuery<KeyFiles, string, SshFileLocation> = {
     }),
 };
 
-const parseOtherKeyFiles = (record: Sections, { account }: SshFile): readonly AdditionalKeyFile[] =>
+const parseOtherKeyFiles = (record: Sections, { account }: OpensshFileFacts): readonly AdditionalKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
-    const found: ReadResult<SshFile> = record.has(`other ${i}`)
+    const found: ReadResult<OpensshFileFacts> = record.has(`other ${i}`)
       ? parseFile(record, path, { section: `other ${i}`, ...(account && { account }) })
       : { state: "absent" };
     return { path, isShared: text.startsWith("shared "), found };

@@ -3,23 +3,23 @@
  * still manages it. A key is identified by its file and its fingerprint.
  */
 
-import type { MemberHooks } from "../../framework/index.ts";
-import { formatKeyLine, getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import type { ListItemTrackingHooks } from "../../framework/index.ts";
+import { formatKeyLine, getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
-import { getKeyFileId, type KeyFiles } from "./facts.ts";
-import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
+import { getKeyFileId, type UserAuthorizedKeysFiles } from "./facts.ts";
+import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
-const formatMemberName = (settings: AuthorizedKey, key: KeyLine): string =>
+const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
   `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
 
 /** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
-export const listDeclaredMembers = (settings: AuthorizedKey): readonly string[] =>
+export const listDeclaredMembers = (settings: AuthorizedKeyStepValues): readonly string[] =>
   settings.state === "absent"
     ? []
     : parseDeclaredKeys(settings).map((key) => formatMemberName(settings, key));
 
-export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
+export const keyMembers: ListItemTrackingHooks<AuthorizedKeySettings, UserAuthorizedKeysFiles> = {
   declared: ({ settings }) => listDeclaredMembers(settings),
   existing({ facts, settings }) {
     // A key in a secondary file such as `authorized_keys2` only counts as already authorized if its options are
@@ -46,9 +46,9 @@ export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
  */
 export function withoutKeysDeclaredIn(
   path: string | undefined,
-  { isDeclared }: KeyFiles,
-  prior: AuthorizedKey,
-): AuthorizedKey {
+  { isDeclared }: UserAuthorizedKeysFiles,
+  prior: AuthorizedKeyStepValues,
+): AuthorizedKeyStepValues {
   if (path === undefined || isDeclared === undefined || prior.path !== null) return prior;
   const revoked = parseDeclaredKeys(prior).filter((key) => !isDeclared(`${path} ${getKeyFingerprint(key)}`));
   return { ...prior, key: revoked.map(formatKeyLine).join("\n") };

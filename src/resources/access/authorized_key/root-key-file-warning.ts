@@ -12,14 +12,14 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
-import type { KeyFiles } from "./facts.ts";
-import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
+import type { UserAuthorizedKeysFiles } from "./facts.ts";
+import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
 /**
  * Checks whether the keys in the configured `path` also allow logging in as root. This query only runs when a plan adds
  * a key.
  */
-export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
+export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, UserAuthorizedKeysFiles> = {
   buildProbe({ facts, settings, purpose }) {
     const path = definiteValue(settings.path);
     if (!isPlanRead(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
@@ -40,8 +40,8 @@ done`,
 };
 
 export function warnAboutSharedPath(
-  { isReadForRoot }: KeyFiles,
-  settings: AuthorizedKey,
+  { isReadForRoot }: UserAuthorizedKeysFiles,
+  settings: AuthorizedKeyStepValues,
 ): readonly Diagnostic[] {
   if (!isReadForRoot) return [];
   const detail = `sshd reads ${quoted(String(settings.path))} for both ${settings.user} and other users. Any key in that file can also be used to log in as those users, including root if sshd permits root logins. Use a separate file for each user, for example by setting AuthorizedKeysFile to /etc/ssh/keys/%u. If this access is intended, set user = "root".`;

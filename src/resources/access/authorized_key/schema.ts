@@ -41,7 +41,7 @@ export type AuthorizedKeySettings = typeof authorizedKeySettings;
  * The settings of an `authorized_key` step during plan or apply. Always compare `exclusive` with `=== true`, because it
  * may be unknown or null instead of a boolean.
  */
-export type AuthorizedKey = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
+export type AuthorizedKeyStepValues = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
 
 export const authorizedKeySettings = {
   user: string({

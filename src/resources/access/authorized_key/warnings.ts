@@ -4,24 +4,24 @@
  */
 
 import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
-import { getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import { getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { editKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
-import { getKeyFileId, type KeyFiles, locateKeyFile } from "./facts.ts";
+import { getKeyFileId, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import { listDeclaredMembers } from "./key-tracking.ts";
-import type { AuthorizedKey } from "./schema.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 /**
  * Returns a lockout warning if the step removes the SSH key that Conn3x logs in with, or changes that key's options.
  */
 export function warnAboutLoginKey(
-  settings: AuthorizedKey,
-  facts: KeyFiles,
+  settings: AuthorizedKeyStepValues,
+  facts: UserAuthorizedKeysFiles,
   { login }: PlanContext,
-  prior: AuthorizedKey | undefined,
+  prior: AuthorizedKeyStepValues | undefined,
 ): readonly Diagnostic[] {
   if (login === undefined || login.user !== settings.user) return [];
-  const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
+  const grant = ({ before, key }: SshPublicKeyLine): string => [...before, key].join(" ");
   const others = listPerUserFiles(facts).flatMap(getFileLines);
   const remaining = [...editKeys(facts.lines, settings, prior), ...revokeKeys(others, settings, prior)];
   const after = new Set(parseKeyEntries(remaining).map(grant));
@@ -43,7 +43,7 @@ export function warnAboutLoginKey(
 
 /** Returns a warning if `exclusive` would remove a key that another step adds to the same file. */
 export function warnAboutOtherSteps(
-  settings: AuthorizedKey,
+  settings: AuthorizedKeyStepValues,
   { provided }: PlanContext,
 ): readonly Diagnostic[] {
   if (settings.exclusive !== true || settings.state === "absent") return [];

@@ -17,7 +17,7 @@ import {
   toWriteOptions,
 } from "../../framework/index.ts";
 import { printPrivateKey } from "./facts.ts";
-import { buildProfile, type CertificateProfile } from "./profile.ts";
+import { buildProfile, type DesiredCertificateFields } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { keyAlgorithms } from "./schema.ts";
 
@@ -65,7 +65,7 @@ export const rewriteKey = (desired: DesiredCertificate, keyPath: string): Script
  * Renders the openssl configuration for a certificate. The `keyEncipherment` usage is added through the variable
  * `C3X_ENCIPHER`, because it is only valid for RSA keys (RFC 8813).
  */
-function renderOpensslConfig({ subject, names, isCa, usages }: CertificateProfile): string {
+function renderOpensslConfig({ subject, names, isCa, usages }: DesiredCertificateFields): string {
   const extensions = [
     `basicConstraints = critical, CA:${isCa ? "TRUE" : "FALSE"}`,
     `keyUsage = critical, digitalSignature${isCa ? ", keyCertSign, cRLSign" : "$ENV::C3X_ENCIPHER"}`,
@@ -100,7 +100,7 @@ key=$(openssl genpkey -algorithm ${keyAlgorithms["ecdsa-p256"]!}) || exit`;
 
 function buildSigningScript(
   desired: DesiredCertificate,
-  { validDays }: CertificateProfile,
+  { validDays }: DesiredCertificateFields,
   authorityPem: string,
 ): Script {
   const x509 = script`openssl x509 -req -in request -passin pass: -days ${validDays} -set_serial "0x$(openssl rand -hex 16)" -extfile config -extensions issued`;

@@ -5,7 +5,7 @@ import { knownEntries, knownStrings, type Stored } from "../../framework/index.t
 import type { CertificateSettings } from "./schema.ts";
 import { subjectFields, usageIds } from "./schema.ts";
 
-export interface CertificateProfile {
+export interface DesiredCertificateFields {
   readonly subject: readonly (readonly [field: string, value: string])[];
   /** The subject alternative names, each in the form `DNS:NAME` or `IP:ADDRESS`. */
   readonly names: readonly string[];
@@ -31,7 +31,7 @@ export const getValidDays = ({
   readonly is_ca: boolean;
 }): number => valid_days ?? (is_ca ? 3650 : 365);
 
-export function buildProfile(settings: Stored<CertificateSettings>): CertificateProfile {
+export function buildProfile(settings: Stored<CertificateSettings>): DesiredCertificateFields {
   const commonName = settings.common_name ?? "";
   const isCa = settings.is_ca;
   const isAddress = isIP(commonName) !== 0 && !commonName.includes("%");

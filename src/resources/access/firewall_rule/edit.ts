@@ -10,7 +10,7 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import type { FirewallSnapshot, RuleEdit } from "./firewall.ts";
+import type { FirewallRuleEdit, FirewallSnapshot } from "./firewall.ts";
 import { type FirewallRule, formatMatch, formatRule, hasRule, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
@@ -45,7 +45,7 @@ export function planRuleEdit(
   firewall: FirewallSnapshot,
   planned: Planned<FirewallRuleSettings>,
   prior?: Stored<FirewallRuleSettings>,
-): RuleEdit {
+): FirewallRuleEdit {
   const desiredRule = isDesiredAbsent(planned) ? undefined : ruleFromSettings(planned);
   const hasMoved =
     prior !== undefined &&
@@ -65,7 +65,10 @@ export function planRuleEdit(
  * Returns the operations that apply a firewall change and save it for the next boot. If the change blocks more traffic,
  * it is rolled back automatically unless a new SSH connection succeeds.
  */
-export function buildEditOperations(firewall: FirewallSnapshot, edit: RuleEdit): readonly Operation[] {
+export function buildEditOperations(
+  firewall: FirewallSnapshot,
+  edit: FirewallRuleEdit,
+): readonly Operation[] {
   const { add, remove } = edit;
   if (add === undefined && remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);

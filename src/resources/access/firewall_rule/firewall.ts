@@ -45,10 +45,10 @@ export interface FirewallSnapshot {
   readonly implied: readonly FirewallRule[];
   /** A warning, in complete sentences, that explains why rules in this firewall may have no effect. */
   readonly caveat?: string | undefined;
-  edit(edit: RuleEdit): FirewallChange;
+  edit(edit: FirewallRuleEdit): FirewallChange;
 }
 
-export interface RuleEdit {
+export interface FirewallRuleEdit {
   /** The firewall rule to activate and save. It may already be active or saved, but not both. */
   readonly add: FirewallRule | undefined;
   /** The firewall rules to remove from the active and saved rulesets. */

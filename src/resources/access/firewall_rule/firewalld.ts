@@ -4,7 +4,7 @@
  * discard other programs' runtime rules.
  */
 import { lines, type Script, script, suggestOrListChoices } from "../../framework/index.ts";
-import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange, FirewallRuleEdit } from "./firewall.ts";
 import {
   actionByVerdict,
   type FirewallRule,
@@ -21,7 +21,7 @@ import {
  * A rule in a firewalld zone. `option` is the firewall-cmd argument for the rule, without its `--add-` or `--remove-`
  * prefix.
  */
-interface ZoneRule extends FirewallRule {
+interface FirewalldZoneRule extends FirewallRule {
   readonly option: string;
 }
 
@@ -77,12 +77,12 @@ const parseListingField = (listing: readonly string[], name: string): readonly s
 const richRulePattern =
   /^rule (?:priority="-?\d+" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
 
-function parseZoneRules(listing: readonly string[]): readonly ZoneRule[] {
-  const ports = parseListingField(listing, "ports").map((text): ZoneRule => {
+function parseZoneRules(listing: readonly string[]): readonly FirewalldZoneRule[] {
+  const ports = parseListingField(listing, "ports").map((text): FirewalldZoneRule => {
     const [port, protocol] = text.split("/");
     return { action: "allow", port, protocol, source: undefined, option: `port=${text}` };
   });
-  const rich = listing.flatMap((line): ZoneRule[] => {
+  const rich = listing.flatMap((line): FirewalldZoneRule[] => {
     const [, source, port, protocol, verdict] = richRulePattern.exec(line) ?? [];
     return verdict === undefined
       ? []
@@ -115,14 +115,14 @@ const toRichRuleOption = (rule: FirewallRule): string =>
   ].join(" ");
 
 function buildChange(
-  { add, remove }: RuleEdit,
+  { add, remove }: FirewallRuleEdit,
   zone: string,
-  running: readonly ZoneRule[],
-  stored: readonly ZoneRule[],
+  running: readonly FirewalldZoneRule[],
+  stored: readonly FirewalldZoneRule[],
 ): FirewallChange {
-  const optionsToAdd = (items: readonly ZoneRule[]) =>
+  const optionsToAdd = (items: readonly FirewalldZoneRule[]) =>
     add === undefined || hasRule(items, add) ? [] : [toRichRuleOption(add)];
-  const optionsToRemove = (items: readonly ZoneRule[]) =>
+  const optionsToRemove = (items: readonly FirewalldZoneRule[]) =>
     items.filter((item) => hasRule(remove, item)).map(({ option }) => option);
   const commands = (added: readonly string[], removed: readonly string[], ...flags: string[]): Script =>
     lines(

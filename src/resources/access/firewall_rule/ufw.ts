@@ -4,7 +4,7 @@
  */
 
 import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
-import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange, FirewallRuleEdit } from "./firewall.ts";
 import {
   actionByVerdict,
   type FirewallRule,
@@ -20,7 +20,7 @@ import {
 import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
-interface UfwEntry {
+interface UfwStatusLine {
   /** The incoming firewall rules in this ufw entry. An entry with several ports has one rule per port. */
   readonly rules: readonly FirewallRule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
@@ -28,9 +28,9 @@ interface UfwEntry {
 }
 
 /** The ufw rules for either IPv4 or IPv6. ufw numbers the IPv6 entries after the IPv4 entries. */
-interface AddressFamilyRules {
+interface UfwRulesForIpVersion {
   readonly anywhere: "0.0.0.0/0" | "::/0";
-  readonly entries: readonly UfwEntry[];
+  readonly entries: readonly UfwStatusLine[];
   readonly running: readonly FirewallRule[];
 }
 
@@ -46,7 +46,7 @@ export const ufw: FirewallBackend = {
         ?.slice(name.length + 1)
         .replace(/\W/g, "")
         .toLowerCase();
-    const family = (section: string, anywhere: AddressFamilyRules["anywhere"]): AddressFamilyRules => ({
+    const family = (section: string, anywhere: UfwRulesForIpVersion["anywhere"]): UfwRulesForIpVersion => ({
       anywhere,
       entries: parseEntries(sections.lines(section)),
       running: sections.lines(`${section}-running`).flatMap(parseIptablesRule),
@@ -81,21 +81,21 @@ export const ufw: FirewallBackend = {
   },
 };
 
-const listPlainRules = ({ entries }: AddressFamilyRules): readonly FirewallRule[] =>
+const listPlainRules = ({ entries }: UfwRulesForIpVersion): readonly FirewallRule[] =>
   entries.flatMap(({ rules, isPlain }) => (isPlain ? rules : []));
 
 const selectFamilies = (
-  families: readonly AddressFamilyRules[],
+  families: readonly UfwRulesForIpVersion[],
   rule: FirewallRule,
-): readonly AddressFamilyRules[] =>
+): readonly UfwRulesForIpVersion[] =>
   families.filter(({ anywhere }) => rule.source === undefined || isIPv6(rule) === (anywhere === "::/0"));
 
 /**
  * Parses the tuples in a ufw rules file. Each has the form `ACTION PROTOCOL PORT DESTINATION SOURCE-PORT SOURCE
  * [PROFILE SOURCE-PROFILE] DIRECTION [comment=HEX]`.
  */
-function parseEntries(file: readonly string[]): readonly UfwEntry[] {
-  const entries = new Map<string, UfwEntry>();
+function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
+  const entries = new Map<string, UfwStatusLine>();
   for (const line of file.filter((one) => one.startsWith("### tuple ### "))) {
     const [verb = "", protocol, ports = "", destination = "", sourcePort, source = "", ...rest] = line
       .replace(/ comment=.*/, "")
@@ -154,7 +154,7 @@ const toUfwArguments = (
  * Returns the commands that add a rule. ufw uses the first matching rule, so the new rule is inserted before any less
  * specific rule.
  */
-function addRule(rule: FirewallRule, families: readonly AddressFamilyRules[]): readonly Script[] {
+function addRule(rule: FirewallRule, families: readonly UfwRulesForIpVersion[]): readonly Script[] {
   if (isCatchAll(rule)) return [script`ufw default ${rule.action} incoming`];
   const insertions = selectFamilies(families, rule).map((family) => {
     const index = family.entries.findIndex(({ rules }) =>
@@ -178,8 +178,8 @@ const removeRule = (rule: FirewallRule): Script =>
   isCatchAll(rule) ? script`ufw default allow incoming` : script`ufw delete ${toUfwArguments(rule)}`;
 
 function buildChange(
-  { add, remove }: RuleEdit,
-  families: readonly AddressFamilyRules[],
+  { add, remove }: FirewallRuleEdit,
+  families: readonly UfwRulesForIpVersion[],
   { isActive, isStale }: Record<"isActive" | "isStale", boolean>,
 ): FirewallChange {
   const apply = lines([

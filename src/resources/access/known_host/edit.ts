@@ -4,12 +4,17 @@
  */
 import { randomBytes } from "node:crypto";
 import { hashHostName, isHashOf, newLine, subtractStrings, type TextLine } from "../../framework/index.ts";
-import { formatKeyLine, type KeyLine, parseKeyLine, parseKeyLines } from "../shared/openssh/public-key.ts";
+import {
+  formatKeyLine,
+  parseKeyLine,
+  parseKeyLines,
+  type SshPublicKeyLine,
+} from "../shared/openssh/public-key.ts";
 import { insertLines } from "../shared/openssh/ssh-file.ts";
 
 const authorityMarker = "@cert-authority";
 
-const formatMarkedKey = ({ before, key }: KeyLine): string =>
+const formatMarkedKey = ({ before, key }: SshPublicKeyLine): string =>
   before[0] === authorityMarker ? `${authorityMarker} ${key}` : key;
 
 export const parseHostKeys = (text: string | undefined): readonly string[] =>

@@ -37,11 +37,11 @@ import { type KnownHostSettings, knownHostSettings, systemFile } from "./schema.
 
 const locate = createLocator("known_hosts", systemFile);
 
-type KnownHost = Planned<KnownHostSettings>;
+type PlannedKnownHost = Planned<KnownHostSettings>;
 
-const getHostName = ({ name }: KnownHost): string => name.toLowerCase();
-const formatId = (settings: KnownHost): string => `${locate(settings)}:${getHostName(settings)}`;
-const listDeclaredKeys = ({ state, key }: KnownHost): readonly string[] =>
+const getHostName = ({ name }: PlannedKnownHost): string => name.toLowerCase();
+const formatId = (settings: PlannedKnownHost): string => `${locate(settings)}:${getHostName(settings)}`;
+const listDeclaredKeys = ({ state, key }: PlannedKnownHost): readonly string[] =>
   state === "absent" ? [] : parseHostKeys(definiteValue(key));
 
 export const knownHostKind = defineStep({

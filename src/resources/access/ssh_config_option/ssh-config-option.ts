@@ -38,14 +38,14 @@ import {
   editSshFile,
   expandHome,
   isExternalEntry,
-  type SshFile,
+  type OpensshFileFacts,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { findOptionValues, isOverridden, setOption } from "./edit.ts";
 import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
-export interface SshConfigOptionFacts extends SshFile {
+export interface SshConfigOptionFacts extends OpensshFileFacts {
   /** The error with which the host's `ssh` rejected the desired option, if any. */
   readonly configError?: string | undefined;
 }

@@ -17,7 +17,7 @@ export const getDropInPath = ({ name }: SshdDropInSettings): string =>
   dropInPattern.replace("*", `00-${name}`);
 
 /** The lines of each sshd configuration file, keyed by the file's path. */
-export type ConfigFiles = ReadonlyMap<string, readonly string[]>;
+export type SshdConfigLinesByPath = ReadonlyMap<string, readonly string[]>;
 
 const listSettings = ({
   settings,
@@ -46,7 +46,7 @@ export interface SshdOptionWithLocation extends OpensshOption {
   readonly line: number;
 }
 
-const parseFileOptions = (files: ConfigFiles, file: string): readonly SshdOptionWithLocation[] =>
+const parseFileOptions = (files: SshdConfigLinesByPath, file: string): readonly SshdOptionWithLocation[] =>
   (files.get(file) ?? []).flatMap((text, i) => {
     const option = parseOption(text);
     return option ? [{ ...option, file, line: i + 1 }] : [];
@@ -64,14 +64,14 @@ const includesDropIns = ({ keyword, value }: OpensshOption): boolean =>
  * Checks whether `sshd_config` lacks an `Include` line for the drop-in directory. Returns false if /etc has no
  * `sshd_config`, as on openSUSE, because the distribution's default file has that line.
  */
-export const lacksInclude = (files: ConfigFiles): boolean =>
+export const lacksInclude = (files: SshdConfigLinesByPath): boolean =>
   files.has(mainFile) && !takeUntilMatchBlock(parseFileOptions(files, mainFile)).some(includesDropIns);
 
 export const includeLine = `Include ${dropInPattern}`;
 
 /** Returns the options that apply to all connections, grouped by keyword, in the order in which sshd reads them. */
 export function collectGlobalOptions(
-  files: ConfigFiles,
+  files: SshdConfigLinesByPath,
 ): ReadonlyMap<string, readonly SshdOptionWithLocation[]> {
   const included = [...files.keys()]
     .filter((file) => file !== mainFile)
@@ -84,7 +84,7 @@ export function collectGlobalOptions(
 }
 
 /** Returns the configuration files as they will be after the drop-in has been applied. */
-export function withDropIn(files: ConfigFiles, dropIn: SshdDropInSettings): ConfigFiles {
+export function withDropIn(files: SshdConfigLinesByPath, dropIn: SshdDropInSettings): SshdConfigLinesByPath {
   const after = new Map(files);
   const lines = renderConfig(dropIn);
   after.delete(getDropInPath(dropIn));
@@ -101,7 +101,10 @@ const repeatableKeywords =
  * Finds the options in other sshd configuration files that override the settings in `file`. An option overrides a
  * setting if sshd reads it first and it has a different value.
  */
-export const findOverridingOptions = (files: ConfigFiles, file: string): readonly SshdOptionWithLocation[] =>
+export const findOverridingOptions = (
+  files: SshdConfigLinesByPath,
+  file: string,
+): readonly SshdOptionWithLocation[] =>
   [...collectGlobalOptions(files)].flatMap(([keyword, options]) => {
     const optionInFile = options.find((option) => option.file === file);
     return optionInFile === undefined ||
@@ -111,7 +114,7 @@ export const findOverridingOptions = (files: ConfigFiles, file: string): readonl
       : [options[0]!];
   });
 
-export function getListeningPorts(files: ConfigFiles): readonly number[] {
+export function getListeningPorts(files: SshdConfigLinesByPath): readonly number[] {
   const options = collectGlobalOptions(files);
   const ports = options.get("port")?.map(({ value }) => Number.parseInt(value, 10)) ?? [22];
   const getAddressPorts = ({ value }: OpensshOption): readonly number[] => {
@@ -125,7 +128,10 @@ export function getListeningPorts(files: ConfigFiles): readonly number[] {
  * Returns the values of `settings` and `match` that are in effect on the host. If a value is equivalent to the
  * configured one, the configured spelling is returned to avoid a spurious diff.
  */
-export function readConfig(files: ConfigFiles, dropIn: SshdDropInSettings): PartialValues<SshdSettings> {
+export function readConfig(
+  files: SshdConfigLinesByPath,
+  dropIn: SshdDropInSettings,
+): PartialValues<SshdSettings> {
   const file = getDropInPath(dropIn);
   if (lacksInclude(files)) return { settings: {} };
   const options = parseFileOptions(files, file);

@@ -23,12 +23,12 @@ import {
   script,
 } from "../../framework/index.ts";
 import { buildConfigCheckScript, parseConfigErrors } from "../shared/openssh/config-line.ts";
-import { type ConfigFiles, renderConfig } from "./config.ts";
+import { renderConfig, type SshdConfigLinesByPath } from "./config.ts";
 import configQuery from "./facts.sh";
 import type { SshdSettings } from "./schema.ts";
 
 export interface SshdFacts {
-  readonly files: ConfigFiles;
+  readonly files: SshdConfigLinesByPath;
   /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
   readonly isChangeUnconfirmed?: boolean;

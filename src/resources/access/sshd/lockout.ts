@@ -3,7 +3,7 @@
  * warning. The apply tests the change with a real second login.
  */
 import { type RunLogin, wildcardRegExp } from "../../framework/index.ts";
-import { type ConfigFiles, collectGlobalOptions } from "./config.ts";
+import { collectGlobalOptions, type SshdConfigLinesByPath } from "./config.ts";
 
 /**
  * Checks whether a user or group name matches an OpenSSH wildcard pattern (see PATTERNS in ssh_config(5)). Any `@HOST`
@@ -14,7 +14,7 @@ const matchesPattern = (pattern: string, name: string): boolean =>
 
 /** Returns the sshd keywords, such as `AllowUsers`, whose values would prevent Conn3x from logging in. */
 export function findBlockingKeywords(
-  files: ConfigFiles,
+  files: SshdConfigLinesByPath,
   { user, key }: RunLogin,
   groups: readonly string[],
 ): readonly string[] {

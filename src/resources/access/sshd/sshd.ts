@@ -23,7 +23,6 @@ import {
   wholeFile,
 } from "../../framework/index.ts";
 import {
-  type ConfigFiles,
   collectGlobalOptions,
   findOverridingOptions,
   getDropInPath,
@@ -33,6 +32,7 @@ import {
   mainFile,
   readConfig,
   renderConfig,
+  type SshdConfigLinesByPath,
   type SshdDropInSettings,
   withDropIn,
 } from "./config.ts";
@@ -116,7 +116,7 @@ function applyDropIn(desired: SshdDropInSettings, facts: SshdFacts): readonly Op
 function checkTakesEffect(
   file: string,
   { files, hasFixedSocket }: SshdFacts,
-  after: ConfigFiles,
+  after: SshdConfigLinesByPath,
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
     errorAt("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
@@ -159,8 +159,8 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
 function describeLockouts(
   login: RunLogin,
   { database, connection }: NonNullable<SshdFacts["plan"]>,
-  before: ConfigFiles,
-  after: ConfigFiles,
+  before: SshdConfigLinesByPath,
+  after: SshdConfigLinesByPath,
 ): readonly string[] {
   const groups = listUserGroups(database, login.user);
   const blockingKeywords = subtractStrings(

@@ -11,7 +11,7 @@ import {
   script,
   type UnconfirmedChangeOperation,
 } from "../../framework/index.ts";
-import { type ConfigFiles, getListeningPorts, includeLine, mainFile } from "./config.ts";
+import { getListeningPorts, includeLine, mainFile, type SshdConfigLinesByPath } from "./config.ts";
 import changeLibrary from "./unconfirmed-change.sh";
 
 const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(changeLibrary)]);
@@ -28,8 +28,8 @@ const write = (file: string, content: readonly string[] | undefined): Script =>
  */
 export function buildUnconfirmedChange(
   file: string,
-  before: ConfigFiles,
-  after: ConfigFiles,
+  before: SshdConfigLinesByPath,
+  after: SshdConfigLinesByPath,
 ): UnconfirmedChangeOperation {
   const ifAddingInclude = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
   return {

@@ -12,7 +12,7 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { type AccountTools, buildAccountOperations } from "../shared/accounts/account-tools.ts";
+import { type AccountScriptBuilder, buildAccountOperations } from "../shared/accounts/account-tools.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, hasAnyField } from "./differences.ts";
@@ -60,7 +60,7 @@ export function applyUser(
 }
 
 function buildPasswdOperations(
-  tools: AccountTools,
+  tools: AccountScriptBuilder,
   desired: Desired<UserSettings>,
   facts: UserFacts,
 ): readonly Operation[] {
@@ -97,7 +97,7 @@ function buildPasswdOperations(
 const initialShadowEntry: ShadowEntry = { hash: "*", isLocked: false, expiry: null };
 
 function buildShadowCommands(
-  tools: AccountTools,
+  tools: AccountScriptBuilder,
   desired: Desired<UserSettings>,
   shadow: ShadowEntry,
 ): readonly Script[] {
@@ -109,7 +109,7 @@ function buildShadowCommands(
 }
 
 function buildPasswordCommands(
-  tools: AccountTools,
+  tools: AccountScriptBuilder,
   desired: Desired<UserSettings>,
   { hash, isLocked }: ShadowEntry,
 ): readonly Script[] {

@@ -12,7 +12,7 @@ import {
   subtractStrings,
   type User,
 } from "../../framework/index.ts";
-import type { UserFields } from "../shared/accounts/account-tools.ts";
+import type { PasswdFields } from "../shared/accounts/account-tools.ts";
 import type { UserSettings } from "./schema.ts";
 
 interface ExistingUserAccount {
@@ -27,7 +27,7 @@ const ifDifferent = <T>(desired: T | undefined, found: T | undefined): T | undef
 export function diffUserFields(
   planned: Planned<UserSettings>,
   { database, user }: ExistingUserAccount,
-): UserFields {
+): PasswdFields {
   const home = definiteValue(planned.home);
   // If a group with the new user's name already exists, use it as the primary group. Otherwise useradd would try to
   // create that group and fail.
@@ -41,7 +41,7 @@ export function diffUserFields(
   };
 }
 
-export const hasAnyField = (fields: UserFields): boolean =>
+export const hasAnyField = (fields: PasswdFields): boolean =>
   Object.values(fields).some((value) => value !== undefined);
 
 /**

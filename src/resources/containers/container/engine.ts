@@ -71,9 +71,9 @@ export const engineObjectImport = {
 /**
  * Identifies a container, network or volume to inspect. If `engine` is empty, Podman or Docker is detected on the host.
  */
-export type InspectQueryKey = { readonly name: string; readonly engine: string };
+export type EngineInspectTarget = { readonly name: string; readonly engine: string };
 
-export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): InspectQueryKey => ({
+export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineInspectTarget => ({
   name,
   engine: definiteValue(engine) ?? "",
 });
@@ -142,7 +142,9 @@ const stderrSeparator = "\x1e";
  * @param inspect returns a script that calls `c3x_inspect TYPE NAME…` at least once; each call stores the engine's
  *   output in `$c3x_inspected`
  */
-export function defineInspectQuery<S extends InspectQueryKey>(inspect: (subjects: readonly S[]) => Script) {
+export function defineInspectQuery<S extends EngineInspectTarget>(
+  inspect: (subjects: readonly S[]) => Script,
+) {
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
   return {
     buildScript: (subjects: readonly S[]): Script =>

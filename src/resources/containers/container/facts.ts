@@ -16,8 +16,8 @@ import {
 } from "../../framework/index.ts";
 import {
   defineInspectQuery,
+  type EngineInspectTarget,
   type InspectOutput,
-  type InspectQueryKey,
   parseListOutput,
   toEngineSubject,
 } from "./engine.ts";
@@ -27,7 +27,7 @@ import type { ContainerSettings } from "./schema.ts";
  * The relevant `Config` fields of `container inspect` and `image inspect`. The engines omit empty fields or set them to
  * null.
  */
-interface InspectedConfig {
+interface ContainerInspectConfig {
   readonly Cmd?: readonly string[] | null;
   readonly Env?: readonly string[] | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
@@ -39,7 +39,7 @@ export interface InspectedContainer {
   /** The ID of the container's image. */
   readonly Image: string;
   readonly State: { readonly Status: string };
-  readonly Config: InspectedConfig & { readonly Image: string };
+  readonly Config: ContainerInspectConfig & { readonly Image: string };
   readonly HostConfig: {
     readonly NetworkMode: string;
     readonly RestartPolicy?: { readonly Name: string } | null;
@@ -63,7 +63,7 @@ export interface InspectedImage {
   readonly Id: string;
   readonly RepoTags?: readonly string[] | null;
   readonly RepoDigests?: readonly string[] | null;
-  readonly Config?: InspectedConfig | null;
+  readonly Config?: ContainerInspectConfig | null;
 }
 
 export interface ContainerFacts {
@@ -87,7 +87,7 @@ export interface ContainerFacts {
   readonly prerequisites?: readonly string[];
 }
 
-export type ContainerQueryKey = InspectQueryKey & {
+export type ContainerQueryKey = EngineInspectTarget & {
   readonly images: readonly string[];
   readonly isQuadlet: boolean;
 };

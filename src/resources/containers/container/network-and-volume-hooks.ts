@@ -28,13 +28,13 @@ import { checkBindSources, listVolumeHostPaths } from "./bind-mount-sources.ts";
 import {
   checkMapKeys,
   defineInspectQuery,
+  type EngineInspectTarget,
   engineObjectId,
   engineObjectImport,
   engineOperation,
   type engineSettings,
   formatAssignments,
   hasSameEntries,
-  type InspectQueryKey,
   parseListOutput,
   reportEngineFailure,
   toEngineSubject,
@@ -67,13 +67,13 @@ export const driverSettings = (example: string) => ({
 type NetworkOrVolumeSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
 
 /** The settings of a network or volume as read from the host. `S` is the resource's schema. */
-export type InspectedValues<S> = PartialValues<S> &
+export type NetworkOrVolumeValues<S> = PartialValues<S> &
   Pick<PartialValues<NetworkOrVolumeSettings>, "options" | "labels">;
 
 export interface NetworkOrVolumeFacts<S> {
   readonly engine: string;
   /** The settings as read from the host, or undefined if the network or volume does not exist. */
-  readonly settings: InspectedValues<S> | undefined;
+  readonly settings: NetworkOrVolumeValues<S> | undefined;
   /**
    * The reasons why the network or volume cannot be deleted, such as a container that uses it. They are queried only if
    * a change requires deletion.
@@ -85,10 +85,10 @@ export interface NetworkOrVolumeFacts<S> {
  * The behaviour that differs between the network and volume resources. `I` is the parsed `inspect` output for one
  * network or volume.
  */
-interface NetworkOrVolumeKind<S, I> {
+interface NetworkOrVolumeDefinition<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
-  readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
+  readonly parse: (inspected: I) => NetworkOrVolumeValues<NoInfer<S>>;
   /** Returns the arguments for `network create` or `volume create`, excluding `--opt` and `--label`. */
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
@@ -101,7 +101,9 @@ interface NetworkOrVolumeKind<S, I> {
 }
 
 /** Returns the lifecycle hooks that the network and volume resources share. */
-export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: NetworkOrVolumeKind<S, I>) {
+export function defineRecreatableHooks<S extends SettingDeclarations, I>(
+  kind: NetworkOrVolumeDefinition<S, I>,
+) {
   type Facts = NetworkOrVolumeFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<NetworkOrVolumeSettings>;
   const { noun, settings: declarations, listRemovalBlockers } = kind;
@@ -201,8 +203,8 @@ function selectComparedValues<S>(
 }
 
 function buildQuery<S, I>(
-  kind: NetworkOrVolumeKind<S, I>,
-): FactQuery<NetworkOrVolumeFacts<S>, InspectQueryKey, Planned<typeof engineSettings>> {
+  kind: NetworkOrVolumeDefinition<S, I>,
+): FactQuery<NetworkOrVolumeFacts<S>, EngineInspectTarget, Planned<typeof engineSettings>> {
   const { buildScript, parse } = defineInspectQuery(
     (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
   );

@@ -35,10 +35,10 @@ export type ContainerSettingsLabel = Readonly<Record<(typeof recordedSettings)[n
  * Distinguishes `user = ""` from an unset `user`. The two are recorded differently in the container's label, and
  * changing the label would needlessly restart a quadlet container.
  */
-export type ExplicitUserSettingFlag = { readonly isUserSet: boolean };
+export type ContainerUserIsSetFlag = { readonly isUserSet: boolean };
 
 /** The settings of a container that is being created. */
-export type ContainerSpec = Desired<ContainerSettings> & ExplicitUserSettingFlag;
+export type ContainerSpec = Desired<ContainerSettings> & ContainerUserIsSetFlag;
 
 /**
  * Formats the `--label` argument that records the settings a container was created with. The value is encoded, because

@@ -23,7 +23,7 @@ import { engineSettings } from "../container/engine.ts";
 import {
   defineRecreatableHooks,
   driverSettings,
-  type InspectedValues,
+  type NetworkOrVolumeValues,
 } from "../container/network-and-volume-hooks.ts";
 
 const normalizeAddress = (text: string): string =>
@@ -144,7 +144,7 @@ const parseDockerNetwork = ({
   IPAM,
   Options,
   Labels,
-}: DockerNetwork): InspectedValues<NetworkSettings> => ({
+}: DockerNetwork): NetworkOrVolumeValues<NetworkSettings> => ({
   driver: Driver,
   internal: Internal,
   subnets: (IPAM.Config ?? []).map(({ Subnet }) => Subnet),
@@ -160,7 +160,7 @@ const parsePodmanNetwork = ({
   network_interface: device = "",
   options,
   labels = {},
-}: PodmanNetwork): InspectedValues<NetworkSettings> => ({
+}: PodmanNetwork): NetworkOrVolumeValues<NetworkSettings> => ({
   driver,
   internal,
   subnets: subnets.map(({ subnet }) => subnet),

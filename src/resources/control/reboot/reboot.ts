@@ -30,7 +30,7 @@ import { defaultTimeout, type RebootSettings, rebootSettings } from "./schema.ts
  * The information needed to reboot a host. These fields are fetched just before the step is applied, and are undefined
  * during a plan or refresh.
  */
-interface BootFacts {
+interface RebootFacts {
   readonly bootId?: string;
   readonly isRoot?: boolean;
   readonly isRequired?: boolean;
@@ -39,7 +39,7 @@ interface BootFacts {
 const runCondition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
 /** A no-op query. There is nothing to refresh, because rebooting the host manually does not count as drift. */
-const emptyBootQuery: FactQuery<BootFacts, null, unknown> = {
+const emptyBootQuery: FactQuery<RebootFacts, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
@@ -89,7 +89,7 @@ const parseBootId = (response: CommandResponse | undefined): string | undefined 
   return id !== undefined && uuidPattern.test(id) ? id : undefined;
 };
 
-function createBootFollowUp(): FollowUpHooks<RebootSettings, BootFacts> {
+function createBootFollowUp(): FollowUpHooks<RebootSettings, RebootFacts> {
   return {
     buildProbe: ({ purpose }) =>
       purpose === "act"
@@ -109,7 +109,7 @@ ${detectRebootRequired}`,
   };
 }
 
-function rebootIfNeeded(request: ApplyRequest<RebootSettings, BootFacts>): readonly Operation[] {
+function rebootIfNeeded(request: ApplyRequest<RebootSettings, RebootFacts>): readonly Operation[] {
   const {
     desired,
     facts: { bootId, isRoot, isRequired },

@@ -48,9 +48,9 @@ import {
 } from "../shared/mysql.ts";
 import {
   createServerIdHooks,
+  type DatabaseServerIdentity,
   loginSettingNames,
   nameValidator,
-  type ServerIdentity,
 } from "../shared/settings.ts";
 
 const normaliseCharsetName = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
@@ -90,7 +90,7 @@ const databaseSettings = {
   on_remove: onRemoveKeepByDefault("the database is dropped with all of its data"),
 };
 
-interface DatabaseFacts extends ServerIdentity {
+interface DatabaseFacts extends DatabaseServerIdentity {
   /** The database's current settings, or undefined if the database does not exist. */
   readonly database: { readonly character_set: string; readonly collation: string } | undefined;
   readonly characterSets: readonly string[];

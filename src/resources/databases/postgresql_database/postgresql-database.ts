@@ -40,7 +40,7 @@ import { subtractNames } from "../shared/privileges.ts";
 import {
   buildConnectCommand,
   jsonObject,
-  type PostgresqlServer,
+  type PostgresqlServerFacts,
   postgresqlFacts,
   postgresqlLock,
   psql,
@@ -52,7 +52,7 @@ import {
 import { createServerIdHooks, loginSettingNames, planServerDefaults } from "../shared/settings.ts";
 import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
-interface DatabaseFacts extends PostgresqlServer {
+interface DatabaseFacts extends PostgresqlServerFacts {
   /** The current values of the settings that can be altered, or undefined if the database does not exist. */
   readonly database?: { readonly owner: string; readonly connection_limit: number };
   /** The database's current encoding and locale, which cannot be changed after it is created. */

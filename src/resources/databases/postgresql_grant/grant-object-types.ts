@@ -11,7 +11,7 @@ export interface GrantObjectSelector {
   readonly creator: string | null;
 }
 
-export interface GrantObjectType {
+export interface GrantObjectTypeDefinition {
   /** The letter that identifies the object type in PostgreSQL's `acldefault` function. */
   readonly aclType: string;
   /**
@@ -34,7 +34,7 @@ const catalogueTarget = (
   columnPrefix: string,
   target: string,
   from: (grant: GrantObjectSelector) => string,
-): GrantObjectType => ({
+): GrantObjectTypeDefinition => ({
   aclType,
   objects: (grant) =>
     `SELECT coalesce(${columnPrefix}acl, acldefault('${aclType}', ${ownerColumn(columnPrefix)})) AS acl, ${ownerColumn(columnPrefix)} AS owner, '' AS prefix, ${target} AS target FROM ${from(grant)}`,
@@ -48,7 +48,7 @@ function relationTargets(
   aclType: string,
   keyword: string,
   relkinds: string,
-): { readonly all: GrantObjectType; readonly one: GrantObjectType } {
+): { readonly all: GrantObjectTypeDefinition; readonly one: GrantObjectTypeDefinition } {
   const from = (grant: GrantObjectSelector) =>
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${buildSchemaOidQuery(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
@@ -72,7 +72,11 @@ function relationTargets(
  *
  * @param objectType the letter that identifies the object type in `pg_default_acl`
  */
-const defaultPrivilegesTarget = (aclType: string, objectType: string, keyword: string): GrantObjectType => ({
+const defaultPrivilegesTarget = (
+  aclType: string,
+  objectType: string,
+  keyword: string,
+): GrantObjectTypeDefinition => ({
   aclType,
   objects(grant) {
     const creator =
@@ -116,7 +120,7 @@ export const targets = {
   future_tables: defaultPrivilegesTarget("r", "r", "TABLES"),
   future_sequences: defaultPrivilegesTarget("s", "S", "SEQUENCES"),
   future_functions: defaultPrivilegesTarget("f", "f", "FUNCTIONS"),
-} satisfies Record<string, GrantObjectType>;
+} satisfies Record<string, GrantObjectTypeDefinition>;
 
 /**
  * The type of object that a PostgreSQL grant applies to, such as `table` or `all_sequences`. Users select it with the

@@ -33,7 +33,7 @@ import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../sha
 import {
   buildConnectCommand,
   jsonObject,
-  type PostgresqlServer,
+  type PostgresqlServerFacts,
   postgresqlFacts,
   postgresqlLock,
   psql,
@@ -48,9 +48,9 @@ import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
 /**
  * The current privileges of a PostgreSQL role. If the target database is missing or rejects connections, only the
- * fields inherited from `PostgresqlServer` are set.
+ * fields inherited from `PostgresqlServerFacts` are set.
  */
-interface GrantFacts extends PostgresqlServer {
+interface GrantFacts extends PostgresqlServerFacts {
   /**
    * The role's current privileges on each object covered by the grant, such as each table in a schema. Identical
    * entries are listed only once.

@@ -34,7 +34,7 @@ import { isPasswordUnchanged } from "../shared/password.ts";
 import { subtractNames } from "../shared/privileges.ts";
 import {
   jsonObject,
-  type PostgresqlServer,
+  type PostgresqlServerFacts,
   postgresqlFacts,
   postgresqlLock,
   psql,
@@ -51,7 +51,7 @@ import {
 import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
-interface RoleFacts extends PostgresqlServer {
+interface RoleFacts extends PostgresqlServerFacts {
   /** The role's current settings, or undefined if the role does not exist. */
   readonly role?: PartialValues<RoleSettings>;
   /**

@@ -16,14 +16,18 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { type DatabaseLogin, loginSettingNames, type ServerIdentity } from "./settings.ts";
+import {
+  type DatabaseConnectionSettings,
+  type DatabaseServerIdentity,
+  loginSettingNames,
+} from "./settings.ts";
 
 /**
  * A function that builds a shell script to run SQL through `psql` or `mysql`, using the connection settings in `login`.
  * The script prints one line per row and stops at the first error.
  */
-export interface SqlClient {
-  (login: DatabaseLogin, sql: string, purpose: "read" | "write"): Script;
+export interface SqlScriptBuilder {
+  (login: DatabaseConnectionSettings, sql: string, purpose: "read" | "write"): Script;
   /**
    * SQL that returns a unique identifier for the database server. The result is the same regardless of the address,
    * port or socket used to connect.
@@ -35,7 +39,7 @@ export interface SqlClient {
  * The SQL queries that read one resource type, such as databases or roles. `C` is the result of the shared per-server
  * query, `F` is the result for one resource, `Q` holds the query parameters, and `O` holds the planned settings.
  */
-export interface SqlQueries<C, F, Q, O> {
+export interface SqlFactQueries<C, F, Q, O> {
   /**
    * Returns the query parameters, such as the database name and connection settings. Returns null if any of them is
    * unknown until apply.
@@ -54,7 +58,7 @@ export interface SqlQueries<C, F, Q, O> {
  */
 const endMarker = "conn3x-end";
 
-const groupByServer = <Q extends DatabaseLogin>(
+const groupByServer = <Q extends DatabaseConnectionSettings>(
   subjects: readonly (Q | null)[],
 ): readonly (readonly Q[])[] => [
   ...groupBy(
@@ -64,10 +68,10 @@ const groupByServer = <Q extends DatabaseLogin>(
 ];
 
 /** Defines a batched query for databases, users or grants. The SQL client is invoked only once per server. */
-export const defineSqlQuery = <C, F, Q extends DatabaseLogin & Plain, O>(
-  client: SqlClient,
-  queries: SqlQueries<C, F, Q, O>,
-): FactQuery<F & ServerIdentity, Q | null, O> => ({
+export const defineSqlQuery = <C, F, Q extends DatabaseConnectionSettings & Plain, O>(
+  client: SqlScriptBuilder,
+  queries: SqlFactQueries<C, F, Q, O>,
+): FactQuery<F & DatabaseServerIdentity, Q | null, O> => ({
   subject: queries.subject,
   // The rows may contain password hashes.
   hidesResponse: true,
@@ -87,9 +91,9 @@ export const defineSqlQuery = <C, F, Q extends DatabaseLogin & Plain, O>(
       throw new ResponseError("could not be read: the server did not return a result for every query");
     let next = 0;
     const rows = () => sections[next++]!.split("\n").slice(0, -1);
-    const found = new Map<Q | null, ReadResult<F & ServerIdentity>>([[null, notKnownYet]]);
+    const found = new Map<Q | null, ReadResult<F & DatabaseServerIdentity>>([[null, notKnownYet]]);
     for (const group of groups) {
-      const server: ServerIdentity = { serverId: rows().join(" ") };
+      const server: DatabaseServerIdentity = { serverId: rows().join(" ") };
       const common = queries.parseCommon(rows());
       for (const subject of group) {
         const facts = { ...queries.parse(rows(), common, subject), ...server };
@@ -102,8 +106,8 @@ export const defineSqlQuery = <C, F, Q extends DatabaseLogin & Plain, O>(
 
 /** Returns one operation that runs all SQL statements, or no operation if there are no statements. */
 export const executeSql = (
-  client: SqlClient,
-  login: DatabaseLogin,
+  client: SqlScriptBuilder,
+  login: DatabaseConnectionSettings,
   purpose: string,
   statements: readonly string[],
 ): readonly Operation[] =>

@@ -4,7 +4,7 @@
  */
 
 import { groupBy, raw, script, string } from "../../framework/index.ts";
-import type { SqlClient } from "./client.ts";
+import type { SqlScriptBuilder } from "./client.ts";
 import { requireServerSocket } from "./client.ts";
 import { loginSettings, nameValidator } from "./settings.ts";
 
@@ -63,7 +63,7 @@ export function parseAccount(text: string): { readonly name: string; readonly ho
 export const selectByDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
   `/*!50700 ${sql.mysql} */ /*M! ${sql.mariadb} */`;
 
-export const mysql: SqlClient = (login, sql, purpose) => {
+export const mysql: SqlScriptBuilder = (login, sql, purpose) => {
   const { login_host: host, login_port: port, login_user: user, login_password: password } = login;
   const isSocket = host?.startsWith("/");
   const options = [

@@ -1,8 +1,13 @@
 /** @module Connects to PostgreSQL through psql(1), quotes SQL values, and builds queries that return JSON rows. */
 
 import { lines, type Plain, ResponseError, raw, runAsUser, script } from "../../framework/index.ts";
-import { defineSqlQuery, requireServerSocket, type SqlClient } from "./client.ts";
-import { type DatabaseLogin, loginSettings, nameValidator, type ServerIdentity } from "./settings.ts";
+import { defineSqlQuery, requireServerSocket, type SqlScriptBuilder } from "./client.ts";
+import {
+  type DatabaseConnectionSettings,
+  type DatabaseServerIdentity,
+  loginSettings,
+  nameValidator,
+} from "./settings.ts";
 
 export const postgresqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the directory that contains its Unix socket. Defaults to the local socket.",
@@ -44,7 +49,7 @@ ${query}
  */
 export const postgresqlLock = (): string => "postgresql";
 
-export const psql: SqlClient = (login, sql, purpose) => {
+export const psql: SqlScriptBuilder = (login, sql, purpose) => {
   const variables = Object.entries({
     PGHOST: login.login_host,
     PGPORT: login.login_port,
@@ -85,7 +90,7 @@ const asEffectiveUser = script`${input} | ${raw(client)}`;
 const asPostgresIfRoot = script`if [ -O / ]; then ${runAsUser({ user: "postgres", command: `exec ${client}`, input })}
 else ${asEffectiveUser}; fi`;
 
-export interface PostgresqlServer extends ServerIdentity {
+export interface PostgresqlServerFacts extends DatabaseServerIdentity {
   /** The name of the PostgreSQL role that Conn3x is connected as. */
   readonly self: string;
   readonly roles: readonly string[];
@@ -109,7 +114,11 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
  * Defines the query that reads PostgreSQL roles, databases or grants. The `each` callback returns the SQL for one
  * resource and must use {@link selectJson}. Its result is merged with the server's lists of roles and databases.
  */
-export const postgresqlFacts = <F extends PostgresqlServer, Q extends DatabaseLogin & Plain, O>(
+export const postgresqlFacts = <
+  F extends PostgresqlServerFacts,
+  Q extends DatabaseConnectionSettings & Plain,
+  O,
+>(
   subject: (settings: O) => Q | null,
   each: (subject: Q) => string,
 ) =>

@@ -72,10 +72,10 @@ export const lockoutError = persistentErrorAt(
 );
 
 /** The schema of the database connection settings, such as `login_host` and `login_user`. */
-export type LoginSettings = ReturnType<typeof loginSettings>;
+export type DatabaseConnectionSchema = ReturnType<typeof loginSettings>;
 
 /** The settings that a client uses to connect to a database server. */
-export type DatabaseLogin = Stored<LoginSettings>;
+export type DatabaseConnectionSettings = Stored<DatabaseConnectionSchema>;
 
 const serverSettingNames = ["login_host", "login_port"] as const;
 
@@ -85,7 +85,7 @@ const defaultPorts = [5432, 3306];
 export const loginSettingNames = [...serverSettingNames, "login_user", "login_password"] as const;
 
 /** Identifies the database server that a query result came from. */
-export interface ServerIdentity {
+export interface DatabaseServerIdentity {
   /**
    * A string that uniquely identifies the running database server. It is only compared within one run, because it can
    * change when the server restarts.
@@ -100,19 +100,22 @@ export interface ServerIdentity {
  * @param format returns the display name, such as the database name
  * @param canonicalName returns the name normalised for comparison, for example in lower case. Defaults to `format`.
  */
-export const createServerIdHooks = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
+export const createServerIdHooks = <
+  S extends DatabaseConnectionSchema,
+  F extends DatabaseServerIdentity = DatabaseServerIdentity,
+>(
   from: readonly SettingName<S>[],
   format: (settings: Stored<S>) => string,
   canonicalName: (settings: Stored<S>, facts: F) => string = format,
 ): IdHooks<S, F> => ({
   from: [...from, ...serverSettingNames],
   format({ settings }) {
-    const { login_host: host, login_port: port } = settings as DatabaseLogin;
+    const { login_host: host, login_port: port } = settings as DatabaseConnectionSettings;
     return `${format(settings)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
   canonical: ({ settings, facts }) => `${canonicalName(settings, facts)} on server ${facts.serverId}`,
   presumed({ settings }) {
-    const { login_host, login_port } = settings as DatabaseLogin;
+    const { login_host, login_port } = settings as DatabaseConnectionSettings;
     const host = (login_host ?? "localhost").toLowerCase();
     const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
     const port = login_port !== null && defaultPorts.includes(login_port) ? null : login_port;
@@ -126,7 +129,9 @@ export const createServerIdHooks = <S extends LoginSettings, F extends ServerIde
  * attributes, such as superuser status.
  */
 export const planServerDefaults =
-  <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>
+  <S extends SettingDeclarations & DatabaseConnectionSchema & { readonly state: Attribute<string> }>(
+    declarations: S,
+  ) =>
   ({ diff }: ModifyRequest<S>): void => {
     const [before, after]: readonly unknown[] = [diff.lastApplied("state"), diff.get("state")];
     const isRecreated = before === "absent" && after !== "absent" && !diff.isIgnored("state");

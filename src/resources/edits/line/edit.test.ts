@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../../../test/support/timing.ts";
 import { joinLines, splitLines } from "../../framework/text/lines.ts";
-import { findLine, hasUnwantedLine, type LineEdit, removeUnwantedLines, withLine } from "./edit.ts";
+import { findLine, hasUnwantedLine, type LineEditSettings, removeUnwantedLines, withLine } from "./edit.ts";
 
-const lineSettings = (settings: Partial<LineEdit>): LineEdit => ({
+const lineSettings = (settings: Partial<LineEditSettings>): LineEditSettings => ({
   line: null,
   regexp: null,
   state: "present",
@@ -13,11 +13,11 @@ const lineSettings = (settings: Partial<LineEdit>): LineEdit => ({
   insert_before: null,
   ...settings,
 });
-const editText = (content: string, settings: Partial<LineEdit>, before?: string) =>
+const editText = (content: string, settings: Partial<LineEditSettings>, before?: string) =>
   withLine(Buffer.from(content), lineSettings(settings), before).toString();
 
 describe("withLine", () => {
-  test.each<[string, string, Partial<LineEdit>, string]>([
+  test.each<[string, string, Partial<LineEditSettings>, string]>([
     ["appends the line to the end of the file", "a\nb\n", { line: "c" }, "a\nb\nc\n"],
     ["writes the first line of an empty file", "", { line: "c" }, "c\n"],
     ["adds a missing line ending before appending", "a\nUseDNS no", { line: "c" }, "a\nUseDNS no\nc\n"],
@@ -81,7 +81,7 @@ describe("withLine", () => {
     expect(editText("a\nb\n", { line: "new" }, "old")).toBe("a\nb\nnew\n");
   });
 
-  test.each<[string, string, Partial<LineEdit>, string]>([
+  test.each<[string, string, Partial<LineEditSettings>, string]>([
     [
       "allows a digit after a reference",
       "host=x\n",
@@ -141,7 +141,7 @@ describe("findLine", () => {
 });
 
 describe("removeUnwantedLines", () => {
-  test.each<[string, Partial<LineEdit>, string]>([
+  test.each<[string, Partial<LineEditSettings>, string]>([
     ["a\nb\na\n", { line: "a" }, "b\n"],
     ["a\nb", { line: "b" }, "a\n"],
     ["x=1\ny\nx=2\n", { regexp: "^x=" }, "y\n"],

@@ -18,7 +18,7 @@ import {
  * The settings of a `line` step that specify which line to add, replace or remove. Some values may be unknown during a
  * plan.
  */
-export type LineEdit = InsertPositionSettings & {
+export type LineEditSettings = InsertPositionSettings & {
   readonly line: MaybeUnknown<string | null>;
   readonly regexp: MaybeUnknown<string | null>;
   readonly state: MaybeUnknown<"present" | "absent">;
@@ -37,11 +37,11 @@ export type LineSearchResult =
  *
  * @param settings the settings of a `conn3x_line` step whose `state` is `present`
  */
-export function findLine(content: Buffer, settings: LineEdit): LineSearchResult {
+export function findLine(content: Buffer, settings: LineEditSettings): LineSearchResult {
   return searchLines(splitLines(content), settings);
 }
 
-function searchLines(lines: readonly TextLine[], settings: LineEdit): LineSearchResult {
+function searchLines(lines: readonly TextLine[], settings: LineEditSettings): LineSearchResult {
   const line = String(settings.line);
   if (typeof settings.regexp === "string") {
     const regexp = compileRegexp(settings.regexp);
@@ -58,23 +58,23 @@ function searchLines(lines: readonly TextLine[], settings: LineEdit): LineSearch
 }
 
 /** Checks whether applying the line settings would change the file. */
-export const wouldChange = (content: Buffer, settings: LineEdit): boolean =>
+export const wouldChange = (content: Buffer, settings: LineEditSettings): boolean =>
   settings.state === "absent"
     ? hasUnwantedLine(content, settings)
     : findLine(content, settings).state !== "up_to_date";
 
 /** Checks whether the file contains a line that `state = "absent"` would remove. */
-export const hasUnwantedLine = (content: Buffer, settings: LineEdit): boolean =>
+export const hasUnwantedLine = (content: Buffer, settings: LineEditSettings): boolean =>
   splitLines(content).some(createUnwantedLineMatcher(settings));
 
-const createUnwantedLineMatcher = (settings: LineEdit): ((line: TextLine) => boolean) => {
+const createUnwantedLineMatcher = (settings: LineEditSettings): ((line: TextLine) => boolean) => {
   if (typeof settings.regexp !== "string") return ({ text }) => text === settings.line;
   const regexp = compileRegexp(settings.regexp);
   return ({ text }) => regexp.test(text);
 };
 
 /** Returns the content of the file without the lines that `state = "absent"` removes. */
-export const removeUnwantedLines = (content: Buffer, settings: LineEdit): Buffer => {
+export const removeUnwantedLines = (content: Buffer, settings: LineEditSettings): Buffer => {
   const unwanted = createUnwantedLineMatcher(settings);
   return joinLines(splitLines(content).filter((line) => !unwanted(line)));
 };
@@ -84,7 +84,7 @@ export const removeUnwantedLines = (content: Buffer, settings: LineEdit): Buffer
  *
  * @param before the line that the previous apply wrote, which is replaced if it is still in the file
  */
-export function withLine(content: Buffer, settings: LineEdit, before: string | undefined): Buffer {
+export function withLine(content: Buffer, settings: LineEditSettings, before: string | undefined): Buffer {
   const lines = splitLines(content);
   const found = searchLines(lines, settings);
   if (found.state === "up_to_date") return content;
@@ -104,7 +104,7 @@ export function withLine(content: Buffer, settings: LineEdit, before: string | u
  */
 export function predictEditEffects(
   content: Buffer,
-  settings: LineEdit,
+  settings: LineEditSettings,
 ): { readonly removedLines: readonly string[]; readonly unmatchedAnchor?: "insert_before" | "insert_after" } {
   const lines = splitLines(content);
   if (settings.state === "absent")

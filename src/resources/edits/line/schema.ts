@@ -16,7 +16,7 @@ import {
   string,
   writeSettings,
 } from "../../framework/index.ts";
-import { type LineEdit, wouldChange } from "./edit.ts";
+import { type LineEditSettings, wouldChange } from "./edit.ts";
 
 const editSettings = ["line", "regexp", "state", "backrefs"] as const;
 
@@ -43,7 +43,7 @@ function createChangeTest(known: SettingReader<LineEditSettingName>): Occupant["
     return undefined;
   // The cast is safe because the values were read from this step's own settings, although `known` returns them without
   // types.
-  const settings = { line, regexp, state, backrefs } as LineEdit;
+  const settings = { line, regexp, state, backrefs } as LineEditSettings;
   return (content) => wouldChange(Buffer.from(content), settings);
 }
 

@@ -50,7 +50,7 @@ function findSearchRange(
   return closing && [opening.end, opening.end + closing.start];
 }
 
-export interface ReplaceResult {
+export interface RegexReplacementResult {
   readonly text: string;
   readonly matches: number;
   /** The number of matches whose text was actually changed by the replacement. */
@@ -61,7 +61,7 @@ export interface ReplaceResult {
  * Replaces every match of `regexp` between the `after` and `before` patterns, and counts the matches. The original line
  * endings are preserved.
  */
-export function replaceAll(original: string, settings: RegexReplacementSettings): ReplaceResult {
+export function replaceAll(original: string, settings: RegexReplacementSettings): RegexReplacementResult {
   const [text, restore] = normalizeLineEndings(original);
   const bounds = findSearchRange(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };

@@ -14,12 +14,12 @@ import {
   type Plain,
   tryEdit,
 } from "../../framework/index.ts";
-import { type DocumentParser, type KeyPath, nestValue } from "./editable-document.ts";
+import { type DocumentKeyPath, type DocumentParser, nestValue } from "./editable-document.ts";
 
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
 export const createValuePart = (
   parse: DocumentParser,
-): FilePart<{ readonly key: KeyPath }, { readonly value: Plain }> => ({
+): FilePart<{ readonly key: DocumentKeyPath }, { readonly value: Plain }> => ({
   locatedBy: ["key"],
   holds: ["value"],
   find(content, { key }) {
@@ -91,7 +91,7 @@ const isDeeperThan = (data: Plain, levels: number): boolean =>
   data !== null &&
   (levels === 0 || Object.values(data).some((item) => isDeeperThan(item, levels - 1)));
 
-const getValueAt = (data: Plain, key: KeyPath): Plain | undefined =>
+const getValueAt = (data: Plain, key: DocumentKeyPath): Plain | undefined =>
   key.reduce<Plain | undefined>(getChild, data);
 
 function getChild(data: Plain | undefined, name: string): Plain | undefined {
@@ -99,7 +99,7 @@ function getChild(data: Plain | undefined, name: string): Plain | undefined {
   return isPlainObject(data) && Object.hasOwn(data, name) ? data[name] : undefined;
 }
 
-function setValue(parse: DocumentParser, text: string, key: KeyPath, value: Plain): string {
+function setValue(parse: DocumentParser, text: string, key: DocumentKeyPath, value: Plain): string {
   const document = parse(text);
   const old = getValueAt(document.value, key);
   if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
@@ -126,7 +126,7 @@ function setValue(parse: DocumentParser, text: string, key: KeyPath, value: Plai
   );
 }
 
-function removeValue(parse: DocumentParser, text: string, key: KeyPath): string {
+function removeValue(parse: DocumentParser, text: string, key: DocumentKeyPath): string {
   const document = parse(text);
   if (!Array.isArray(getValueAt(document.value, key.slice(0, -1)))) return document.remove(key);
   throw new EditError(
@@ -137,7 +137,7 @@ function removeValue(parse: DocumentParser, text: string, key: KeyPath): string 
 function applyVerifiedEdit(
   parse: DocumentParser,
   content: Buffer,
-  key: KeyPath,
+  key: DocumentKeyPath,
   edit: (text: string) => string,
 ): Buffer {
   const [text, encode] = decode(content);
@@ -157,7 +157,7 @@ function applyVerifiedEdit(
  * Returns the document's data without the value at `key`, and without any parent objects that become empty. It is used
  * to verify that an edit changed nothing else.
  */
-function omitKey(data: Plain | undefined, [name, ...rest]: KeyPath): unknown {
+function omitKey(data: Plain | undefined, [name, ...rest]: DocumentKeyPath): unknown {
   if (name === undefined || data === undefined || data === null) return undefined;
   const others = Object.entries(data).filter(([other]) => other !== name);
   const inner = omitKey(getChild(data, name), rest);

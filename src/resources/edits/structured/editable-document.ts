@@ -6,7 +6,7 @@
 import { EditError, type Plain } from "../../framework/index.ts";
 
 /** The path from the root of a document to a value. A list element is identified by its index as a string of digits. */
-export type KeyPath = readonly string[];
+export type DocumentKeyPath = readonly string[];
 
 /**
  * A parsed JSON, YAML or TOML file whose line endings have been normalised to LF. Each edit method returns the full
@@ -16,14 +16,14 @@ export interface EditableDocument {
   /** The parsed content of the file, or an empty object if the file is empty. */
   readonly value: Plain;
   /** Replaces the value at `key`, which must exist. */
-  replace(key: KeyPath, value: Plain): string;
+  replace(key: DocumentKeyPath, value: Plain): string;
   /**
    * Inserts a value into the existing object at `parent`. For example, `parent = ["a"]` and `rest = ["b", "c"]` set
    * `a.b.c`. The key `a.b` must not exist yet.
    */
-  insert(parent: KeyPath, rest: KeyPath, value: Plain): string;
+  insert(parent: DocumentKeyPath, rest: DocumentKeyPath, value: Plain): string;
   /** Removes the key-value pair at `key`, which must exist. */
-  remove(key: KeyPath): string;
+  remove(key: DocumentKeyPath): string;
 }
 
 /**
@@ -71,7 +71,7 @@ export const appendLines = (text: string, lines: string): string =>
   `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${lines}\n`;
 
 /** Wraps a value in nested objects. For example, the key `["a", "b"]` gives `{ a: { b: value } }`. */
-export const nestValue = (key: KeyPath, value: Plain): Plain =>
+export const nestValue = (key: DocumentKeyPath, value: Plain): Plain =>
   key.reduceRight<Plain>((inner, name) => ({ [name]: inner }), value);
 
 /**

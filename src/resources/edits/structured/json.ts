@@ -5,10 +5,10 @@
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
 import { isPlainObject, type Plain } from "../../framework/index.ts";
 import {
+  type DocumentKeyPath,
   type DocumentParser,
   getIndentAt,
   indentContinuationLines,
-  type KeyPath,
   nestValue,
   splice,
   syntaxError,
@@ -20,7 +20,7 @@ import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects
 export const parseJson: DocumentParser = (source) => {
   const text = source.trim() === "" ? "{}\n" : source;
   const root = parseSyntaxTree(text);
-  const nodeAt = (key: KeyPath) => key.reduce(getChild, root);
+  const nodeAt = (key: DocumentKeyPath) => key.reduce(getChild, root);
   const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
   /**
    * Returns the whitespace for one level of indentation, or undefined if the JSON node is written on a single line and

@@ -3,10 +3,10 @@ import type { AST } from "toml-eslint-parser";
 import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
 import {
   appendLines,
+  type DocumentKeyPath,
   type DocumentParser,
   getIndentAt,
   insertAt,
-  type KeyPath,
   lineEnd,
   removeLines,
   splice,
@@ -49,7 +49,7 @@ function parseSyntaxTree(text: string): AST.TOMLTopLevelTable {
   }
 }
 
-const getKeyNames = ({ key }: AST.TOMLKeyValue): KeyPath =>
+const getKeyNames = ({ key }: AST.TOMLKeyValue): DocumentKeyPath =>
   key.keys.map((part) => (part.type === "TOMLBare" ? part.name : part.value));
 const getSpan = ({ range: [start, end] }: AST.TOMLNode): TextSpan => ({ start, end });
 const getBracedSpan = (table: AST.TOMLInlineTable): InlineObjectSpan => ({
@@ -102,7 +102,12 @@ function toScalar(node: AST.TOMLValue): Plain {
  * Inserts a value into the closest existing TOML table on the key's path. If parent tables are missing, a new `[table]`
  * header is preferred over a dotted key wherever TOML allows it.
  */
-function insert(text: string, items: readonly TomlNodeWithPath[], key: KeyPath, value: Plain): string {
+function insert(
+  text: string,
+  items: readonly TomlNodeWithPath[],
+  key: DocumentKeyPath,
+  value: Plain,
+): string {
   const { path, node } = items
     .filter((item) => "body" in item.node && startsWith(key, item.path))
     .reduce((outer, inner) => (inner.path.length > outer.path.length ? inner : outer));
@@ -125,7 +130,7 @@ function insert(text: string, items: readonly TomlNodeWithPath[], key: KeyPath, 
  * Removes a key from the document. A table can be spread over several headers and dotted keys, so these are removed one
  * at a time, starting with the last header.
  */
-function remove(text: string, key: KeyPath): string {
+function remove(text: string, key: DocumentKeyPath): string {
   for (let rest = text; ; ) {
     const shorter = removeOne(rest, key);
     if (shorter === undefined) return rest;
@@ -133,7 +138,7 @@ function remove(text: string, key: KeyPath): string {
   }
 }
 
-function removeOne(text: string, key: KeyPath): string | undefined {
+function removeOne(text: string, key: DocumentKeyPath): string | undefined {
   const items = flattenItems(parseSyntaxTree(text), []);
   const nodes = items.filter(({ path }) => startsWith(path, key)).map(({ node }) => node);
   const node = nodes.findLast(({ type }) => type === "TOMLTable") ?? nodes[0];
@@ -165,6 +170,6 @@ function print(value: Plain): string {
   return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
 }
 
-const printKey = (key: KeyPath): string =>
+const printKey = (key: DocumentKeyPath): string =>
   key.map((name) => (/^[\w-]+$/.test(name) ? name : print(name))).join(".");
-const printPair = (key: KeyPath, value: Plain): string => `${printKey(key)} = ${print(value)}`;
+const printPair = (key: DocumentKeyPath, value: Plain): string => `${printKey(key)} = ${print(value)}`;

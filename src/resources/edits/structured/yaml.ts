@@ -6,10 +6,10 @@ import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
 import {
   appendLines,
+  type DocumentKeyPath,
   type DocumentParser,
   indentContinuationLines,
   insertAt,
-  type KeyPath,
   lineEnd,
   lineStart,
   nestValue,
@@ -28,7 +28,7 @@ type YamlMappingPair = Pair<ParsedNode, ParsedNode | null>;
 
 export const parseYaml: DocumentParser = (text) => {
   const { root, value } = parseSyntaxTree(text);
-  const nodeAt = (key: KeyPath) => key.reduce(getChild, root);
+  const nodeAt = (key: DocumentKeyPath) => key.reduce(getChild, root);
   return {
     value: value ?? {},
     replace(key, wanted) {
@@ -150,7 +150,7 @@ function rewriteMember(text: string, member: YamlMappingPair, written: string): 
   );
 }
 
-function unsetMember(text: string, map: YAMLMap.Parsed, key: KeyPath): string {
+function unsetMember(text: string, map: YAMLMap.Parsed, key: DocumentKeyPath): string {
   const member = findMember(map, key.at(-1)!);
   if (member === undefined) throw aliasError();
   const index = map.items.indexOf(member);

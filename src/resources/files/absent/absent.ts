@@ -55,13 +55,13 @@ const absentSettings = {
 };
 
 /** The file system entry at the path, or null if the path does not exist. */
-type ExistingPathEntry = LinkFacts | null;
+type ExistingFileOrNull = LinkFacts | null;
 
 /**
  * The query that checks whether a file, directory or link exists at the path. A missing path is returned as null
  * instead of as a deleted resource, because it is the desired state of this step.
  */
-const entryQuery: FactQuery<ExistingPathEntry, LinkQueryKey, { readonly path: string }> = {
+const entryQuery: FactQuery<ExistingFileOrNull, LinkQueryKey, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
   buildScript: linkQuery.buildScript,
   parse: (...args) =>
@@ -118,7 +118,7 @@ export const absentKind = defineStep({
  */
 const willBeDeleted = (
   { exists }: Pick<Config<AbsentSettings>, "exists">,
-  entry: ExistingPathEntry,
+  entry: ExistingFileOrNull,
 ): entry is LinkFacts => entry !== null && exists !== true;
 
 const notEmptyError = persistentErrorAt(

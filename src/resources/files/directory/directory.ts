@@ -59,8 +59,8 @@ import {
 } from "../../framework/index.ts";
 import {
   buildContentsProbe,
-  type DirectoryContents,
   describePurgedEntries,
+  type EntriesToFixOrPurge,
   type PlannedDirectory,
   parseContents,
   planContents,
@@ -74,7 +74,7 @@ import { removeExtraEntries } from "./purge.ts";
 import { setMetadataRecursively } from "./recurse.ts";
 import { type DirectorySettings, directorySettings } from "./schema.ts";
 
-type DirectoryFacts = (PathFacts & DirectoryContents) | DanglingLink;
+type DirectoryFacts = (PathFacts & EntriesToFixOrPurge) | DanglingLink;
 
 const directoryQuery: FactQuery<DirectoryFacts, PathQueryKey, Planned<DirectorySettings>> = {
   subject: pathSubject,

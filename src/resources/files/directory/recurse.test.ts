@@ -19,7 +19,7 @@ import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
 import { parseNames } from "./contents.ts";
 import { directoryKind } from "./directory.ts";
-import { findDifferingEntries, type RecursionSettings, setMetadataRecursively } from "./recurse.ts";
+import { findDifferingEntries, type RecursiveChownChmodSettings, setMetadataRecursively } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
 let root: string;
@@ -68,7 +68,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     return stdout;
   };
-  const findDiffering = (object: RecursionSettings) =>
+  const findDiffering = (object: RecursiveChownChmodSettings) =>
     parseNames(Buffer.from(run(findDifferingEntries(object).text)));
 
   test("applies the mode to directories, and to files without adding execute or set-ID bits", () => {

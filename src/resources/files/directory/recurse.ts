@@ -36,10 +36,10 @@ interface RecursiveOwnerAndMode {
 }
 
 /** The settings needed to recursively change the owner, group and mode of a directory's contents. */
-export type RecursionSettings = DirectorySearchSettings &
+export type RecursiveChownChmodSettings = DirectorySearchSettings &
   Pick<Planned<DirectorySettings>, (typeof recursiveSettings)[number] | "hands_on">;
 
-function selectMetadata(settings: RecursionSettings): RecursiveOwnerAndMode {
+function selectMetadata(settings: RecursiveChownChmodSettings): RecursiveOwnerAndMode {
   const [owner, group, mode] = recursiveSettings.map((name) =>
     definiteValue(settings.hands_on)?.includes(name) ? definiteValue(settings[name]) : undefined,
   );
@@ -124,7 +124,7 @@ const formatSymbolicMode = (mode: number): string =>
  * Returns a script that lists the entries whose owner, group or mode differs. Each name starts with `./` and ends with
  * a NUL byte.
  */
-export const findDifferingEntries = (settings: RecursionSettings): Script => {
+export const findDifferingEntries = (settings: RecursiveChownChmodSettings): Script => {
   const tests = buildDifferenceTests(selectMetadata(settings));
   return tests.length === 0
     ? raw(":")
@@ -140,7 +140,7 @@ c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}
  * Returns a script that recursively fixes the owner, group and mode. It processes a directory's contents before the
  * directory itself, so that the new owner cannot tamper with files that are still being changed.
  */
-export const setMetadataRecursively = (settings: RecursionSettings): Script => {
+export const setMetadataRecursively = (settings: RecursiveChownChmodSettings): Script => {
   const metadata = selectMetadata(settings);
   const { owner, group, mode } = metadata;
   const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));

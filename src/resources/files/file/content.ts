@@ -95,7 +95,7 @@ function getInlineContent(
   return text === undefined ? undefined : Buffer.from(text, "utf8");
 }
 
-interface FileContentRequest {
+interface FileContentInputs {
   readonly planned: Planned<FileSettings>;
   readonly localFiles: LocalFiles;
 }
@@ -107,7 +107,7 @@ interface FileContentRequest {
 export function listFileRequirements({
   planned,
   localFiles,
-}: FileContentRequest): readonly Requirement<FileFacts>[] {
+}: FileContentInputs): readonly Requirement<FileFacts>[] {
   const owners = requireOwnerAndGroup(planned);
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
   if (bytes <= spaceCheckThreshold) return owners;
@@ -146,7 +146,7 @@ export function compareContents({
   planned,
   facts,
   localFiles,
-}: FileContentRequest & { readonly facts: FileFacts }): ContentChange | undefined {
+}: FileContentInputs & { readonly facts: FileFacts }): ContentChange | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount, mode } = facts;
   const sourcePath = definiteValue(planned.source);

@@ -7,19 +7,19 @@ import type { AccountRequirement } from "../kind.ts";
 import { knownStrings } from "../plain-settings.ts";
 
 /** The settings of a resource type that supports `state = "present"` and `state = "absent"`. */
-interface PresenceSettings {
+interface PresentOrAbsentSettings {
   readonly state?: MaybeUnknown<string> | null;
 }
 
 /** Returns whether `state` is `absent`. */
-export const isDesiredAbsent = ({ state }: PresenceSettings): boolean => state === "absent";
+export const isDesiredAbsent = ({ state }: PresentOrAbsentSettings): boolean => state === "absent";
 
 /** Returns whether `state` is `absent`, or is only known after apply. */
-export const mayBeDesiredAbsent = ({ state }: PresenceSettings): boolean =>
+export const mayBeDesiredAbsent = ({ state }: PresentOrAbsentSettings): boolean =>
   state === "absent" || state instanceof Unknown;
 
 /** Returns a copy of the settings with `state` set to `absent`. */
-export const asAbsent = <T extends PresenceSettings>(
+export const asAbsent = <T extends PresentOrAbsentSettings>(
   settings: T,
 ): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
 
@@ -54,7 +54,9 @@ export const checkAccountId = (id: number): string | undefined =>
  * may hold one name or a list. Returns an empty list if `state` is `absent`.
  */
 export const requireAccounts = <K extends string>(
-  settings: NoInfer<PresenceSettings & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,
+  settings: NoInfer<
+    PresentOrAbsentSettings & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>
+  >,
   attribute: K,
   type: AccountRequirement["type"],
 ): readonly AccountRequirement[] => {

@@ -14,7 +14,7 @@ import {
 import type { PathQueryKey } from "./path-query-key.ts";
 import { chunkPaths, encodeSubject } from "./path-safety-scan.ts";
 
-export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
+export type FileFactsWithContent = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
 
 /** The maximum size in bytes of a file whose content is read. Only the metadata of larger files is returned. */
 export const maxContentBytes = 4 * 1024 * 1024;
@@ -47,7 +47,7 @@ export const buildContentsScript = (subjects: readonly PathQueryKey[]): Script =
 export function parseContents(
   stdout: Buffer,
   subjects: readonly PathQueryKey[],
-): readonly ReadResult<ContentFacts>[] {
+): readonly ReadResult<FileFactsWithContent>[] {
   const { found, apart, rest } = takePaths(stdout, subjects, true);
   const contents = new Map<ReadResult<unknown>, Buffer>();
   let position = 0;

@@ -2,12 +2,12 @@
 import type { Occupies } from "../../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
 import { getFileText, type TextFile } from "../text/text-file.ts";
-import type { WriteOptions } from "../text/write.ts";
+import type { FileWriteOptions } from "../text/write.ts";
 
 /**
  * Returns the options for writing a system file: follow trusted symbolic links and create missing parent directories.
  */
-export const systemFile = (path: string): WriteOptions => ({ path, follow: true, parents: true });
+export const systemFile = (path: string): FileWriteOptions => ({ path, follow: true, parents: true });
 
 /**
  * Declares that a step manages the entire content of a file. Use it in `occupies.paths`, which detects conflicts
@@ -17,7 +17,7 @@ export const wholeFile: Occupies<never> = () => ({ fileType: "file", followsLink
 /** Declares that a step manages only part of a file, so other steps may also edit it. Use it in `occupies.paths`. */
 export const sharedFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true });
 
-type LinePredicate = (line: string) => boolean;
+type ConfigLineMatcher = (line: string) => boolean;
 
 /**
  * Returns the file's content with exactly one line for an entry. The first matching line is replaced and later matches
@@ -28,9 +28,9 @@ type LinePredicate = (line: string) => boolean;
  */
 export function withEntry(
   { content = Buffer.alloc(0) }: TextFile,
-  isEntry: LinePredicate,
+  isEntry: ConfigLineMatcher,
   line: string | undefined,
-  comesLater: LinePredicate = () => false,
+  comesLater: ConfigLineMatcher = () => false,
 ): Buffer {
   const all = splitLines(content);
   if (line === undefined) return joinLines(all.filter(({ text }) => !isEntry(text)));

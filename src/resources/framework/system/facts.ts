@@ -8,7 +8,7 @@ import { defineTextQuery } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 
 /** The definition that is passed to {@link defineSystemQuery}. */
-export interface SystemQuery<F, S extends Plain, O = unknown> {
+export interface SystemFactsQueryDefinition<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
   /** Returns the paths of the configuration files to read for one object. Symbolic links owned by root are followed. */
   readonly files: (subject: S) => readonly string[];
@@ -28,7 +28,7 @@ export interface SystemQuery<F, S extends Plain, O = unknown> {
 
 /** Returns a query that reads configuration files and the state of the running system in one round trip. */
 export const defineSystemQuery = <F, S extends Plain, O = unknown>(
-  query: SystemQuery<F, S, O>,
+  query: SystemFactsQueryDefinition<F, S, O>,
 ): FactQuery<F, S, O> =>
   defineTextQuery<F, S, Sections, O>({
     subject: query.subject,

@@ -11,7 +11,7 @@ import type { TextFile } from "./text-file.ts";
  */
 export const editBatch = {
   group: pathBatch.group,
-  predict({ step, earlier }: BatchedEditPredictionRequest): ReadResult<TextFile> | undefined {
+  predict({ step, earlier }: PredictEditedFileRequest): ReadResult<TextFile> | undefined {
     const { found } = step;
     if (found.state !== "present") return undefined;
     const facts = predictFile(found.facts, step, earlier);
@@ -19,7 +19,7 @@ export const editBatch = {
   },
 };
 
-export interface BatchedEditPredictionRequest {
+export interface PredictEditedFileRequest {
   readonly step: BatchStep<TextFile>;
   readonly earlier: readonly PreparedBatchStep[];
 }

@@ -31,9 +31,9 @@ import { EditError, tryEdit } from "./text-file.ts";
 import {
   createsFile,
   editFailureRefusal,
+  type FileWriteOptions,
   refuseUnreadableFile,
   toWriteOptions,
-  type WriteOptions,
   type WriteSettings,
   writeRemainder,
   writeText,
@@ -73,7 +73,7 @@ export interface FilePart<L, V> {
  * The settings shared by all resource types that manage part of a file. `path` is omitted only if the type always edits
  * the same file (see {@link FilePart.file}).
  */
-type FileSettings = Partial<WriteSettings> &
+type CommonFilePartSettings = Partial<WriteSettings> &
   InsertPositionSettings & {
     readonly state: MaybeUnknown<"present" | "absent">;
     readonly create?: MaybeUnknown<boolean> | null;
@@ -82,13 +82,13 @@ type FileSettings = Partial<WriteSettings> &
     readonly create_group?: MaybeUnknown<string> | null;
   };
 
-type KnownFilePartSettings<L, V> = L & V & FileSettings;
+type KnownFilePartSettings<L, V> = L & V & CommonFilePartSettings;
 
 type PlannedFilePartSettings<L, V> = {
   readonly [K in keyof (L & V)]: MaybeUnknown<(L & V)[K]>;
-} & FileSettings;
+} & CommonFilePartSettings;
 
-type RequestWithTextFile<R> = R & { readonly facts: TextFile };
+type RequestWithFileFacts<R> = R & { readonly facts: TextFile };
 
 /**
  * Returns the read, plan, apply and delete hooks shared by all resource types that manage part of a file. Each type
@@ -97,42 +97,49 @@ type RequestWithTextFile<R> = R & { readonly facts: TextFile };
 export function filePartHooks<L, V>(part: FilePart<L, V>) {
   return {
     occupies: {
-      lock: ({ settings }: { readonly settings: FileSettings }) => writeOptions(part, settings).path,
+      lock: ({ settings }: { readonly settings: CommonFilePartSettings }) =>
+        writeOptions(part, settings).path,
       createsContainer: createsFile,
     },
     read: {
-      query: defineTextFileQuery((settings: FileSettings) => {
+      query: defineTextFileQuery((settings: CommonFilePartSettings) => {
         const { path, follow } = writeOptions(part, settings);
         return [path, follow];
       }),
       exists: ({
         settings,
         facts,
-      }: RequestWithTextFile<{ readonly settings: PlannedFilePartSettings<L, V> }>) =>
+      }: RequestWithFileFacts<{ readonly settings: PlannedFilePartSettings<L, V> }>) =>
         mayExist(part, settings, facts),
       values: (
-        request: RequestWithTextFile<{
+        request: RequestWithFileFacts<{
           readonly settings: KnownFilePartSettings<L, V>;
           readonly isImport: boolean;
         }>,
       ) => readValues(part, request.settings, request.facts, request.isImport),
       onFailure: (
-        request: { readonly settings: FileSettings } & Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
+        request: { readonly settings: CommonFilePartSettings } & Pick<
+          ReadFailureRequest<unknown>,
+          "failure" | "phase"
+        >,
       ) =>
         request.phase === "delete" && request.settings.state === "absent"
           ? []
           : refuseUnreadableFile(writeOptions(part, request.settings).path, request),
     },
     plan: {
-      check: ({ planned, facts }: RequestWithTextFile<{ readonly planned: PlannedFilePartSettings<L, V> }>) =>
+      check: ({
+        planned,
+        facts,
+      }: RequestWithFileFacts<{ readonly planned: PlannedFilePartSettings<L, V> }>) =>
         checkPlan(part, planned, facts),
-      needs: ({ planned }: { readonly planned: FileSettings }) =>
+      needs: ({ planned }: { readonly planned: CommonFilePartSettings }) =>
         planned.create === true ? ownersOfNewFile(planned) : [],
     },
-    apply: ({ desired, facts }: RequestWithTextFile<{ readonly desired: KnownFilePartSettings<L, V> }>) =>
+    apply: ({ desired, facts }: RequestWithFileFacts<{ readonly desired: KnownFilePartSettings<L, V> }>) =>
       writePart(part, desired, facts),
     delete: (
-      request: RequestWithTextFile<{
+      request: RequestWithFileFacts<{
         readonly prior: KnownFilePartSettings<L, V>;
         readonly createdContainer: boolean;
       }>,
@@ -147,12 +154,18 @@ const empty = Buffer.alloc(0);
  * Returns `create_owner` and `create_group` as accounts that the plan should check for. They are optional because they
  * are only needed if the file has to be created.
  */
-const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: FileSettings) =>
+const ownersOfNewFile = ({
+  create_owner: owner = null,
+  create_group: group = null,
+}: CommonFilePartSettings) =>
   requireOwnerAndGroup({ owner, group }).map((need) =>
     asOptional({ ...need, attribute: `create_${need.attribute}` }),
   );
 
-const writeOptions = ({ file }: { readonly file?: string }, settings: FileSettings): WriteOptions =>
+const writeOptions = (
+  { file }: { readonly file?: string },
+  settings: CommonFilePartSettings,
+): FileWriteOptions =>
   toWriteOptions(
     file === undefined ? { ...settings, path: settings.path! } : { ...settings, path: file, follow: true },
   );
@@ -236,7 +249,7 @@ function writePart<L, V>(
   if (result instanceof EditError) return [refuseEdit(target.path, result)];
   if (facts.content !== undefined) return writeText(facts, result, target);
   if (desired.create !== true && part.file === undefined) return [noSuchFile(target.path)];
-  const { create_mode, create_owner, create_group }: FileSettings = desired;
+  const { create_mode, create_owner, create_group }: CommonFilePartSettings = desired;
   const [mode, owner, group] = [create_mode, create_owner, create_group].map(definiteValue);
   return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
@@ -257,7 +270,7 @@ function checkPlan<L, V>(
   planned: PlannedFilePartSettings<L, V>,
   facts: TextFile,
 ): readonly Diagnostic[] {
-  const { state, create, follow }: FileSettings = planned;
+  const { state, create, follow }: CommonFilePartSettings = planned;
   if (!isKnown(part, planned) || [state, create, follow].some((value) => value instanceof Unknown)) return [];
   const { path } = writeOptions(part, planned);
   const operations = writePart(part, planned, facts);
@@ -340,7 +353,7 @@ export const occupiesFilePart =
   (known) => ({ ...occupiesSystemFilePart(part)(known), followsLinks: known("follow") === true });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */
-export function checkPresence<C extends Pick<FileSettings, "state">>(
+export function checkPresence<C extends Pick<CommonFilePartSettings, "state">>(
   config: C,
   names: readonly (keyof C & string)[],
 ): readonly Diagnostic[] {

@@ -25,7 +25,7 @@ import type { ReadFailureRequest, SettingsDiff } from "../step-definition.ts";
 import type { SettingDeclarations, SettingName, Settings } from "../typed-settings.ts";
 import { defineTextFileQuery } from "./read.ts";
 import { getFileText, redactPrivateText, type TextFile } from "./text-file.ts";
-import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
+import { type FileWriteOptions, refuseUnreadableFile, removeText, writeText } from "./write.ts";
 
 /**
  * Declares the computed `rendered` attribute.
@@ -44,7 +44,7 @@ export const renderedText = <N extends string>(from: readonly N[]) =>
  * Describes how a file's content is rendered. `S` is the settings schema, and `K` names the settings that the content
  * depends on.
  */
-export interface TextRendering<S, K extends SettingName<S>> {
+export interface FileContentRenderer<S, K extends SettingName<S>> {
   readonly settings: S;
   readonly from: readonly K[];
   /** Returns the file's content. It is called once all settings in {@link from} are known, with defaults applied. */
@@ -58,7 +58,7 @@ export interface TextRendering<S, K extends SettingName<S>> {
 export function planRenderedText<
   S extends SettingDeclarations & { readonly rendered: Attribute<string> },
   K extends SettingName<S>,
->(typedDiff: SettingsDiff<NoInfer<S>>, { settings, from, render }: TextRendering<S, K>): void {
+>(typedDiff: SettingsDiff<NoInfer<S>>, { settings, from, render }: FileContentRenderer<S, K>): void {
   // The cast is needed because TypeScript cannot resolve the type of an individual setting while `S` is generic.
   const diff = typedDiff as unknown as ResourceDiff;
   if (!from.every((name) => diff.isKnown(name))) {
@@ -80,7 +80,7 @@ type RenderedTextAttribute = { readonly rendered: string | null };
  */
 export function renderedFileHooks<R, T>(file: {
   readonly render: (settings: R) => string;
-  readonly target: (settings: T) => WriteOptions;
+  readonly target: (settings: T) => FileWriteOptions;
 }) {
   const { render, target } = file;
   return {

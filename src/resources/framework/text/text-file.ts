@@ -17,7 +17,7 @@ import { isUtf8 } from "node:buffer";
 import { toContentPlaceholder } from "../../../revision/content-placeholder.ts";
 import type { Plain } from "../../../values/plain-data.ts";
 import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
-import { type ContentFacts, maxContentBytes } from "../paths/file-contents.ts";
+import { type FileFactsWithContent, maxContentBytes } from "../paths/file-contents.ts";
 import { hiddenContentReason, type PathFacts } from "../paths/path-facts.ts";
 import { isPrivateMode } from "../plan-display.ts";
 
@@ -57,12 +57,12 @@ export function redactPrivateText(found: TextFile, known: Plain | undefined): st
  * Converts the result of a content query into a {@link TextFile}. The result is never `absent`, and it is `unreadable`
  * if the path exists but is not a readable regular file.
  */
-export const asTextFile = (found: ReadResult<ContentFacts>): ReadResult<TextFile> =>
+export const asTextFile = (found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> =>
   withRealNames(classify(found), found.realNames);
 
 const missing: ReadResult<TextFile> = { state: "present", facts: { content: undefined } };
 
-function classify(found: ReadResult<ContentFacts>): ReadResult<TextFile> {
+function classify(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {
   if (found.state === "unreadable") return found;
   if (found.state === "absent") return missing;
   const { facts } = found;

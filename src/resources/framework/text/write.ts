@@ -14,7 +14,7 @@ import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
 /** The path of a file and the options for writing it. See `PutFileRequest` for details. */
-export interface WriteOptions {
+export interface FileWriteOptions {
   readonly path: string;
   /** Whether to follow a symbolic link at the path. Use the same value as for reading the file. */
   readonly follow: boolean;
@@ -56,7 +56,7 @@ export type WriteSettings = {
  * Converts a step's settings into options for writing a file. Unknown and externally managed settings are treated as
  * unset.
  */
-export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
+export const toWriteOptions = (settings: WriteSettings): FileWriteOptions => ({
   path: settings.path,
   follow: settings.follow === true,
   mode: definiteValue(settings.mode),
@@ -69,14 +69,14 @@ export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
 });
 
 /** Returns an operation that writes the content unconditionally. */
-export const putContent = (content: PutOperation["content"], options: WriteOptions): PutOperation => ({
+export const putContent = (content: PutOperation["content"], options: FileWriteOptions): PutOperation => ({
   do: "put",
   content,
   ...putRequest(options),
 });
 
 /** Converts write options into the request for the script that writes the file. */
-export function putRequest(options: WriteOptions): PutFileRequest {
+export function putRequest(options: FileWriteOptions): PutFileRequest {
   const { path, follow, mode, owner, group, directoryOwner, validate, parents, backup, inPlace } = options;
   return {
     path,
@@ -100,7 +100,7 @@ export function putRequest(options: WriteOptions): PutFileRequest {
 export function writeText(
   old: TextFile,
   content: Buffer | string,
-  options: WriteOptions,
+  options: FileWriteOptions,
 ): readonly Operation[] {
   const bytes = typeof content === "string" ? Buffer.from(content) : content;
   if (!old.content?.equals(bytes)) return [putContent(bytes, options)];
@@ -114,7 +114,7 @@ export function writeText(
 /** Returns the operations that remove a file, or an empty list if it does not exist. */
 export const removeText = (
   old: TextFile,
-  options: Pick<WriteOptions, "path" | "follow">,
+  options: Pick<FileWriteOptions, "path" | "follow">,
 ): readonly Operation[] =>
   old.content === undefined
     ? []
@@ -136,7 +136,7 @@ export const removeText = (
 export function writeRemainder(
   old: TextFile,
   remainder: Buffer | string,
-  options: WriteOptions,
+  options: FileWriteOptions,
   createdFile = false,
 ): readonly Operation[] {
   if (old.content === undefined) return [];

@@ -9,14 +9,17 @@ import { showValues } from "../../../values/schema/schema.ts";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import type { CommandResponse } from "../../framework/operation.ts";
 import { commandKind } from "./command.ts";
-import type { GuardFacts } from "./guards.ts";
+import type { CommandGuardResults } from "./guards.ts";
 import { buildInvocation, buildMaskedInvocation, commandText } from "./invocation.ts";
 
 const nullSettings: PlainObject = Object.fromEntries(
   Object.keys(commandKind.schema.attributes).map((name) => [name, null]),
 );
 const commandObject = (settings: PlainObject): PlainObject => ({ ...nullSettings, run: "true", ...settings });
-const present = (facts: GuardFacts): ReadResult<GuardFacts> => ({ state: "present", facts });
+const present = (facts: CommandGuardResults): ReadResult<CommandGuardResults> => ({
+  state: "present",
+  facts,
+});
 const commandResponse = (status: number, stdout = "", stderr = "") => ({
   status,
   stdout: Buffer.from(stdout),
@@ -24,7 +27,7 @@ const commandResponse = (status: number, stdout = "", stderr = "") => ({
 });
 
 describe("operate", () => {
-  test.each<[string, PlainObject, GuardFacts, PlainObject | undefined, boolean]>([
+  test.each<[string, PlainObject, CommandGuardResults, PlainObject | undefined, boolean]>([
     ["runs a new command", {}, {}, undefined, true],
     ["skips a command that has already run", {}, {}, {}, false],
     ["runs again when the command changes", { run: "false" }, {}, {}, true],
@@ -113,7 +116,7 @@ test.each([
 });
 
 describe("exists", () => {
-  test.each<[string, GuardFacts, PlainObject, boolean]>([
+  test.each<[string, CommandGuardResults, PlainObject, boolean]>([
     ["is true for a command without guards that has run", {}, { ran: true }, true],
     ["is true if the path in creates exists", { created: true }, { ran: true }, true],
     ["is false if the path in creates was deleted", { created: false }, { ran: true }, false],
@@ -256,7 +259,7 @@ describe("in a shell", () => {
       expect(commandKind.facts.buildScript([null]).text).toBe("");
     });
 
-    test.each<[string, PlainObject, GuardFacts]>([
+    test.each<[string, PlainObject, CommandGuardResults]>([
       ["reports status 0 if both succeed", { unless: "true", only_if: "true" }, { unless: 0, onlyIf: 0 }],
       [
         "reports the exit status of each guard",

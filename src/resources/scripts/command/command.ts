@@ -23,10 +23,10 @@ import {
 } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import {
+  type CommandGuardResults,
   canRun,
   explainUnmetGuards,
   findUntrustedResult,
-  type GuardFacts,
   guardCommands,
   guardFacts,
   isDone,
@@ -86,7 +86,9 @@ export const commandKind = defineStep({
   },
 });
 
-function runUnlessGuarded(request: ApplyRequest<CommandStepSettings, GuardFacts>): readonly Operation[] {
+function runUnlessGuarded(
+  request: ApplyRequest<CommandStepSettings, CommandGuardResults>,
+): readonly Operation[] {
   const { desired, facts, isSet } = request;
   const detail = findUntrustedResult(facts, desired);
   if (detail !== undefined)

@@ -28,7 +28,7 @@ type PlannedCommand = Planned<CommandStepSettings>;
  * The results of a command's `creates`, `unless` and `only_if` conditions. A field is undefined if its condition is not
  * configured or was not evaluated.
  */
-export interface GuardFacts {
+export interface CommandGuardResults {
   /** Whether the path in `creates` exists. */
   readonly created?: boolean;
   /**
@@ -45,16 +45,16 @@ export interface GuardFacts {
 /**
  * Returns whether `creates` or `unless` shows that the command's work is done, or undefined if neither was evaluated.
  */
-export function isDone({ created, unless }: GuardFacts): boolean | undefined {
+export function isDone({ created, unless }: CommandGuardResults): boolean | undefined {
   if (created === undefined && unless === undefined) return undefined;
   return created === true || unless === 0;
 }
 
 /** Returns whether the `only_if` guard allows the command to run now. */
-export const canRun = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
+export const canRun = ({ onlyIf }: CommandGuardResults): boolean => onlyIf === undefined || onlyIf === 0;
 
 /** The query that checks whether the paths in `creates` exist. One request covers all commands on a host. */
-export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = {
+export const guardFacts: FactQuery<CommandGuardResults, string | null, PlannedCommand> = {
   subject: ({ creates }) => definiteValue(creates) ?? null,
   buildScript(subjects) {
     const paths = configuredPaths(subjects);
@@ -78,14 +78,14 @@ export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = 
   },
 };
 
-function findSquatter(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
+function findSquatter(facts: PathFacts | DanglingLink): CommandGuardResults["squatter"] {
   if (facts.kind === "dangling") return facts.squatter;
   return facts.squatted || facts.parentSquatter ? facts : undefined;
 }
 
 /** Returns an error message if the path in `creates` cannot be trusted because another user may have created it. */
 export function findUntrustedResult(
-  { squatter }: GuardFacts,
+  { squatter }: CommandGuardResults,
   { creates, user }: Pick<PlannedCommand, "creates" | "user">,
 ): string | undefined {
   const squatted = describeUntrustedEntry(definiteValue(creates) ?? "", squatter, definiteValue(user));
@@ -98,7 +98,7 @@ export function findUntrustedResult(
 /**
  * Explains why `creates` or `unless` still fails after the command has succeeded. Returns undefined if neither fails.
  */
-export function explainUnmetGuards({ created, unless }: GuardFacts): string | undefined {
+export function explainUnmetGuards({ created, unless }: CommandGuardResults): string | undefined {
   const causes = [
     ...(created === false ? ['the path in "creates" does not exist'] : []),
     ...(unless ? [`the "unless" script still exits with status ${unless}`] : []),
@@ -118,7 +118,7 @@ const configuredPaths = (subjects: readonly (string | null)[]): readonly string[
   subjects.filter((path) => path !== null);
 
 /** The follow-up query that runs the user's `unless` and `only_if` scripts and records their exit statuses. */
-export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
+export const guardCommands: FollowUpHooks<CommandStepSettings, CommandGuardResults> = {
   buildProbe({ facts, settings, purpose }) {
     if (isPlanRead(purpose) || purpose === "in_place" || facts.created === true) return undefined;
     const known = knownSettings(settings, [
@@ -187,7 +187,10 @@ const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
  * Checks whether the command can be skipped. If it cannot, the refresh reports the resource as missing, so that the
  * next apply runs the command again.
  */
-export function isSatisfied({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
+export function isSatisfied({
+  facts,
+  settings,
+}: ExistsRequest<CommandStepSettings, CommandGuardResults>): boolean {
   if (findUntrustedResult(facts, settings) !== undefined) return false;
   const done = isDone(facts);
   if (!canRun(facts)) return true;

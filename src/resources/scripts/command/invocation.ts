@@ -12,7 +12,7 @@ import { secretPlaceholder } from "./secrets.ts";
 export type CommandEnvironmentVariables = Readonly<Record<string, string | null>>;
 
 /** The settings that determine where, and as which user, a script runs. */
-export interface ExecutionSettings {
+export interface CommandUserAndEnvSettings {
   readonly environment?: CommandEnvironmentVariables | null;
   readonly secret_environment?: CommandEnvironmentVariables | null;
   readonly cwd?: string | null;
@@ -20,7 +20,7 @@ export interface ExecutionSettings {
 }
 
 /** The settings that specify the code that a command runs. */
-export interface CommandSource {
+export interface CommandCodeSettings {
   readonly run?: string | null;
   readonly script?: string | null;
   /**
@@ -31,7 +31,7 @@ export interface CommandSource {
 }
 
 /** Returns the shell code for `run`, or for `script` with its interpreter. */
-export function commandText({ run, script, interpreter }: CommandSource): string {
+export function commandText({ run, script, interpreter }: CommandCodeSettings): string {
   if (typeof run === "string") return run;
   const text = script ?? "";
   return interpreter?.length ? `printf '%s\\n' ${quote(text)} | ${interpreter.map(quote).join(" ")}` : text;
@@ -44,7 +44,7 @@ export function commandText({ run, script, interpreter }: CommandSource): string
 const exitNotStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
 
 /** Returns a script that runs the shell code `text` with the configured environment, working directory and user. */
-export function buildInvocation(settings: ExecutionSettings, text: string): string {
+export function buildInvocation(settings: CommandUserAndEnvSettings, text: string): string {
   // The working directory is checked before the variables are exported, because they may override PATH.
   const lines =
     typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, exitNotStarted)] : [];
@@ -58,7 +58,7 @@ export function buildInvocation(settings: ExecutionSettings, text: string): stri
 }
 
 /** Returns the script of {@link buildInvocation} with the values of `secret_environment` masked, for use in logs. */
-export function buildMaskedInvocation(settings: ExecutionSettings, text: string): string {
+export function buildMaskedInvocation(settings: CommandUserAndEnvSettings, text: string): string {
   const { secret_environment: secrets } = settings;
   const masked = secrets
     ? Object.fromEntries(

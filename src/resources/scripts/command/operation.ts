@@ -2,14 +2,17 @@ import type { CommandOperation, CommandResponse } from "../../framework/index.ts
 import {
   buildInvocation,
   buildMaskedInvocation,
-  type CommandSource,
+  type CommandCodeSettings,
+  type CommandUserAndEnvSettings,
   commandText,
-  type ExecutionSettings,
 } from "./invocation.ts";
-import { createOutputMasker, type SecretSettings } from "./secrets.ts";
+import { type CommandSecretSettings, createOutputMasker } from "./secrets.ts";
 
 /** The settings that determine how a command runs. */
-export interface CommandRunSettings extends CommandSource, ExecutionSettings, SecretSettings {
+export interface CommandRunSettings
+  extends CommandCodeSettings,
+    CommandUserAndEnvSettings,
+    CommandSecretSettings {
   /** The time limit in seconds. */
   readonly timeout?: number | null;
   readonly success_codes?: readonly number[] | null;
@@ -59,7 +62,7 @@ function truncateToTail(text: string): string {
  * Converts a command's result into attributes such as `stdout` and `exit_code`. Secrets in the output are masked, and
  * the output is null if `sensitive` is set.
  */
-export function toResultAttributes(settings: SecretSettings, response: CommandResponse) {
+export function toResultAttributes(settings: CommandSecretSettings, response: CommandResponse) {
   const mask = createOutputMasker(settings);
   // The output is masked before it is truncated, because truncation could split a secret.
   const text = (stream: Buffer) =>

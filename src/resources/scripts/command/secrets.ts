@@ -10,14 +10,14 @@ import {
 export const secretPlaceholder = "(secret)";
 
 /** The settings of a command that contain secrets or mark all of its output as sensitive. */
-export interface SecretSettings {
+export interface CommandSecretSettings {
   readonly sensitive?: boolean | null;
   readonly secret_environment?: Readonly<Record<string, string | null>> | null;
   readonly stdin?: string | null;
 }
 
 /** Returns a function that replaces the secrets in a command's output, so that it can be shown or stored. */
-export function createOutputMasker(settings: SecretSettings): (output: string) => string {
+export function createOutputMasker(settings: CommandSecretSettings): (output: string) => string {
   if (settings.sensitive === true) return (output) => (output === "" ? "" : "(not shown: it is sensitive)");
   const secrets = collectSecrets(settings);
   if (secrets.some((secret) => secret.length < defaultMinMaskLength)) {
@@ -37,7 +37,7 @@ function createSecretMasker(secrets: readonly string[]): StringMasker {
   return hidden;
 }
 
-function collectSecrets({ secret_environment: variables, stdin }: SecretSettings): readonly string[] {
+function collectSecrets({ secret_environment: variables, stdin }: CommandSecretSettings): readonly string[] {
   const values = Object.values(variables ?? {});
   const lines =
     typeof stdin === "string"

@@ -66,13 +66,16 @@ const textComparison: StateComparisonStrategy = {
   canonical: normalizeText,
 };
 
-type ComparisonSettings = ReturnType<typeof comparisonSettings>;
+type StateComparisonSettings = ReturnType<typeof comparisonSettings>;
 
 /**
  * Returns the comparison strategy for the `compare` and `ignore` settings. A JSON comparison falls back to text if
  * either side is not valid JSON.
  */
-export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): StateComparisonStrategy {
+export function createComparison({
+  compare,
+  ignore,
+}: Settings<StateComparisonSettings>): StateComparisonStrategy {
   if (compare !== "json" && compare !== "json_subset") return textComparison;
   const paths = ignore.map((path) => parsePath(path)!);
   const withIgnored = (target: Json, source: Json | undefined): string =>
@@ -127,7 +130,7 @@ function mergeJson(have: Json | undefined, want: Json): Json {
  * @param setting the name of the setting that contains the desired state
  */
 export function checkComparison<N extends string>(
-  config: Config<ComparisonSettings> & { readonly [K in NoInfer<N>]: MaybeUnknown<string | null> },
+  config: Config<StateComparisonSettings> & { readonly [K in NoInfer<N>]: MaybeUnknown<string | null> },
   setting: N,
 ): readonly Diagnostic[] {
   const { compare } = config;

@@ -33,11 +33,11 @@ import { buildInvocation } from "../command/invocation.ts";
 import { type CommandRunSettings, runCommand } from "../command/operation.ts";
 import { createOutputMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "./comparison.ts";
-import { defineScriptQuery, type ScriptResult, toReadFailure } from "./read-scripts.ts";
-import { type CustomSettings, customSettings, scriptSettingNames } from "./schema.ts";
+import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "./read-scripts.ts";
+import { type CustomResourceSettings, customSettings, scriptSettingNames } from "./schema.ts";
 
 /** The output of the `read` script in its original and canonical forms, or null if the object does not exist. */
-type CustomFacts = { readonly printed: string; readonly canonical: string } | null;
+type ReadScriptFacts = { readonly printed: string; readonly canonical: string } | null;
 
 const readSettings = [
   "name",
@@ -49,7 +49,7 @@ const readSettings = [
   ...scriptSettingNames,
 ] as const;
 
-type CustomResourceQueryKey = Pick<Stored<CustomSettings>, (typeof readSettings)[number]>;
+type CustomResourceQueryKey = Pick<Stored<CustomResourceSettings>, (typeof readSettings)[number]>;
 
 export const customKind = defineStep({
   name: "custom",
@@ -67,7 +67,7 @@ export const customKind = defineStep({
   validate: validateScripts,
   occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
   read: {
-    query: defineScriptQuery<CustomFacts, CustomResourceQueryKey, Planned<CustomSettings>>({
+    query: defineScriptQuery<ReadScriptFacts, CustomResourceQueryKey, Planned<CustomResourceSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       // An imported resource does not have a `read` script yet, so run the no-op `:` and treat it as existing until the
       // first apply.
@@ -92,7 +92,7 @@ export const customKind = defineStep({
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 
-function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems {
+function validateScripts({ config }: ValidateRequest<CustomResourceSettings>): Problems {
   if (config.create === null && config.update === null)
     return [
       errorAt(
@@ -147,9 +147,9 @@ function toCommand(
 }
 
 function interpretReadResult(
-  result: ScriptResult,
+  result: ReadScriptResult,
   settings: CustomResourceQueryKey,
-): ReadResult<CustomFacts> {
+): ReadResult<ReadScriptFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
   if (status !== 0) return toReadFailure("the read script", result, toCommand(settings));
@@ -161,7 +161,10 @@ function interpretReadResult(
   return { state: "present", facts: { printed, canonical: createComparison(settings).canonical(printed) } };
 }
 
-function observe(facts: CustomFacts, settings: Stored<CustomSettings>): PartialValues<CustomSettings> {
+function observe(
+  facts: ReadScriptFacts,
+  settings: Stored<CustomResourceSettings>,
+): PartialValues<CustomResourceSettings> {
   const wanted = settings.want ?? settings.secret_want;
   if (facts === null || wanted === null) return {};
   const observedState = createComparison(settings).observed(wanted, facts.printed);
@@ -169,7 +172,10 @@ function observe(facts: CustomFacts, settings: Stored<CustomSettings>): PartialV
   return observedState === wanted ? {} : { want: createOutputMasker(settings)(observedState) };
 }
 
-function createOrUpdate({ desired, facts }: ApplyRequest<CustomSettings, CustomFacts>): readonly Operation[] {
+function createOrUpdate({
+  desired,
+  facts,
+}: ApplyRequest<CustomResourceSettings, ReadScriptFacts>): readonly Operation[] {
   const wanted = desired.want ?? desired.secret_want;
   if (facts === null)
     return [runScript(desired, desired.create === null ? "update" : "create", wanted ?? "", "")];
@@ -186,7 +192,7 @@ function createOrUpdate({ desired, facts }: ApplyRequest<CustomSettings, CustomF
 }
 
 function runScript(
-  settings: Stored<CustomSettings>,
+  settings: Stored<CustomResourceSettings>,
   action: "create" | "update" | "delete",
   wanted: string,
   present: string,
@@ -204,8 +210,8 @@ function runScript(
 }
 
 function explainMismatch(
-  settings: Stored<CustomSettings>,
-  after: ReadResult<CustomFacts>,
+  settings: Stored<CustomResourceSettings>,
+  after: ReadResult<ReadScriptFacts>,
   show: Show,
 ): string {
   const rule =

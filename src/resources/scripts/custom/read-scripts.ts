@@ -17,11 +17,11 @@ import {
   takeCauseLines,
   unreadable,
 } from "../../framework/index.ts";
-import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
+import { type CommandSecretSettings, createOutputMasker } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
 
 /** The exit status and output of a script that reads a resource's current state. */
-export interface ScriptResult {
+export interface ReadScriptResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -30,12 +30,12 @@ export interface ScriptResult {
 /** The settings that affect how a resource's `read` script runs. Steps with identical settings share a single run. */
 export type ReadScriptQueryKey = { readonly timeout: number | null; readonly user?: string | null };
 
-interface ScriptReader<F, Q, O> {
+interface ReadScriptHooks<F, Q, O> {
   /** Returns the settings that are needed to read the resource, or null if any of them is still unknown. */
   readonly subject: (settings: O) => Q | null;
   /** Returns the `/bin/sh` script that reads the current state of one resource. */
   readonly script: (subject: Q) => string;
-  readonly interpret: (result: ScriptResult, subject: Q) => ReadResult<F>;
+  readonly interpret: (result: ReadScriptResult, subject: Q) => ReadResult<F>;
 }
 
 /** The default time limit in seconds for a `read` script or an HTTP request. */
@@ -49,7 +49,7 @@ const isolateOutput = ({ user }: ReadScriptQueryKey): Script => raw(typeof user 
 
 /** Defines a query that runs one read script per resource and interprets each script's exit status and output. */
 export const defineScriptQuery = <F, Q extends ReadScriptQueryKey & Plain, O>(
-  reader: ScriptReader<F, Q, O>,
+  reader: ReadScriptHooks<F, Q, O>,
 ): FactQuery<F, Q | null, O> => ({
   subject: reader.subject,
   ownChannel: (subjects) => ({
@@ -69,7 +69,7 @@ export const defineScriptQuery = <F, Q extends ReadScriptQueryKey & Plain, O>(
   },
 });
 
-function parseResults(output: Buffer, count: number): readonly ScriptResult[] {
+function parseResults(output: Buffer, count: number): readonly ReadScriptResult[] {
   try {
     return parseRecords(output, count).map((record) => ({
       status: Number(record.get("status")),
@@ -87,8 +87,8 @@ function parseResults(output: Buffer, count: number): readonly ScriptResult[] {
  */
 export function toReadFailure(
   scriptName: string,
-  { status, stderr }: ScriptResult,
-  settings: SecretSettings,
+  { status, stderr }: ReadScriptResult,
+  settings: CommandSecretSettings,
 ): ReadResult<never> {
   const { text, cause } = takeCauseLines(stderr);
   const errors = createOutputMasker(settings)(text)

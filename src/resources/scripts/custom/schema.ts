@@ -30,7 +30,7 @@ export const scriptSettingNames = ["environment", "secret_environment", "cwd", "
 const changeScript = (description: string) =>
   string({ optional: true, hostEffect: false, description, check: checkNotEmpty });
 
-export type CustomSettings = typeof customSettings;
+export type CustomResourceSettings = typeof customSettings;
 
 export const customSettings = {
   name: string({

@@ -33,7 +33,7 @@ import {
 import { buildInvocation } from "../command/invocation.ts";
 import { createOutputMasker } from "../command/secrets.ts";
 import { checkNotEmpty } from "../command/settings.ts";
-import { defineScriptQuery, type ScriptResult, toReadFailure } from "../custom/read-scripts.ts";
+import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "../custom/read-scripts.ts";
 import { scriptSettingNames, scriptSettings } from "../custom/schema.ts";
 
 type CustomFactsSettings = typeof customFactsSettings;
@@ -95,7 +95,7 @@ step "motd" {
   apply: () => [],
 });
 
-function interpretReadResult(result: ScriptResult, settings: CustomFactsQueryKey): ReadResult<Plain> {
+function interpretReadResult(result: ReadScriptResult, settings: CustomFactsQueryKey): ReadResult<Plain> {
   if (result.status !== 0) return toReadFailure("the read script", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined

@@ -26,20 +26,20 @@ import {
   type Stored,
   tryParseJson,
 } from "../../framework/index.ts";
-import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
+import { type CommandSecretSettings, createOutputMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "../custom/comparison.ts";
 import { getChild, parsePath } from "../custom/json-path.ts";
 import {
   defaultReadTimeout,
   defineScriptQuery,
-  type ScriptResult,
+  type ReadScriptResult,
   toReadFailure,
 } from "../custom/read-scripts.ts";
 import { buildCheckedCurlScript, buildCurlScript, type CurlRequest, curlSettings } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
 /** The response body for the managed API object, or null if that object does not exist. */
-type HttpFacts = string | null;
+type HttpApiObjectFacts = string | null;
 
 const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
 
@@ -65,7 +65,7 @@ export const httpRequestKind = defineStep({
     },
   },
   read: {
-    query: defineScriptQuery<HttpFacts, HttpQueryKey, Planned<HttpRequestSettings>>({
+    query: defineScriptQuery<HttpApiObjectFacts, HttpQueryKey, Planned<HttpRequestSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       script: (subject) => buildCurlScript(subject, { method: "GET", url: subject.url }).text,
       interpret: interpretResponse,
@@ -86,14 +86,14 @@ export const httpRequestKind = defineStep({
  * Converts the secret headers to the format that the output masker expects. A scheme such as `Bearer` is removed,
  * because servers echo tokens without it.
  */
-const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpQueryKey): SecretSettings => ({
+const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpQueryKey): CommandSecretSettings => ({
   sensitive,
   secret_environment: Object.fromEntries(
     knownEntries(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
 });
 
-function interpretResponse(result: ScriptResult, settings: HttpQueryKey): ReadResult<HttpFacts> {
+function interpretResponse(result: ReadScriptResult, settings: HttpQueryKey): ReadResult<HttpApiObjectFacts> {
   if (result.status !== 0) return toReadFailure("the request", result, toSecretSettings(settings));
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
@@ -126,7 +126,7 @@ function observedBody(present: string, settings: Stored<HttpRequestSettings>): s
 function writeObject({
   desired,
   facts: present,
-}: ApplyRequest<HttpRequestSettings, HttpFacts>): readonly Operation[] {
+}: ApplyRequest<HttpRequestSettings, HttpApiObjectFacts>): readonly Operation[] {
   const { url, body, create_url: collection } = desired;
   if (body === ignored) return [];
   const method = desired.method ?? "PUT";
@@ -153,7 +153,7 @@ const sendRequest = (settings: HttpQueryKey, request: CurlRequest): Operation =>
 
 function explainMismatch(
   settings: Stored<HttpRequestSettings>,
-  after: ReadResult<HttpFacts>,
+  after: ReadResult<HttpApiObjectFacts>,
   show: Show,
 ): string {
   if (after.state !== "present" || after.facts === null)

@@ -21,7 +21,7 @@ export type DesiredServiceState = Pick<Planned<ServiceSettings>, "name" | "runni
 type PriorServiceState = { readonly running: boolean | null } | undefined;
 
 /** Describes why a service cannot reach its desired state, for example because it is masked. */
-interface PreconditionError {
+interface ServicePreconditionError {
   readonly attribute: string;
   readonly code: string;
   readonly summary: string;
@@ -35,7 +35,7 @@ export const describeMissingService = (name: string, { similar }: ServiceFacts):
 function findPreconditionError(
   desired: DesiredServiceState,
   facts: ServiceFacts,
-): PreconditionError | undefined {
+): ServicePreconditionError | undefined {
   const { name } = desired;
   if (!facts.exists && (desired.running === true || desired.enabled === true)) {
     return {

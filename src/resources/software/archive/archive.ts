@@ -131,13 +131,13 @@ function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): P
 
 const fingerprintInputs = [...contentSettings, "source_sha256"] as const;
 
-type FingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInputs)[number]>;
+type ArchiveFingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInputs)[number]>;
 
 /**
  * Hashes the settings that affect the extracted files, to detect when the archive must be extracted again. The archive
  * itself is identified by its checksum if available, and otherwise by its URL or path.
  */
-function computeFingerprint(settings: FingerprintInputs): string {
+function computeFingerprint(settings: ArchiveFingerprintInputs): string {
   const digests = new Set([settings.source_sha256, parseDigest(settings.checksum)].filter(Boolean));
   const parts = [
     digests.size > 0 ? [...digests] : [settings.url, settings.checksum_url, settings.host_source],
@@ -168,7 +168,7 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
     // The cast is needed because Object.fromEntries loses the types of the entries. All values are known at this point.
     const inputs = Object.fromEntries(
       fingerprintInputs.map((name) => [name, diff.get(name)]),
-    ) as FingerprintInputs;
+    ) as ArchiveFingerprintInputs;
     const fingerprint = computeFingerprint(inputs);
     if (
       fingerprint === diff.lastApplied("fingerprint") &&

@@ -136,7 +136,7 @@ export const fetchSettings = {
 };
 
 /** The URL to download, plus optional settings such as the checksum, headers and proxy. */
-type FetchRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
+type DownloadRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
 
 /**
  * Returns a hint that explains the exit statuses of a failed download. It is needed if `authorization` is set, because
@@ -162,7 +162,7 @@ const badCaFileStatus = 77;
  *
  * @param file the destination path, as a shell word
  */
-export function downloadToFile(settings: FetchRequest, file: Script): Script {
+export function downloadToFile(settings: DownloadRequest, file: Script): Script {
   const {
     url,
     checksum = null,
@@ -214,7 +214,7 @@ const getOrigin = (url: string): string => url.split("/", 3).join("/");
  * Returns a script that downloads one URL. curl reads the URL and headers from its standard input, so that they do not
  * appear in `ps`.
  */
-function downloadUrl(settings: FetchRequest, url: string, file: Script): Script {
+function downloadUrl(settings: DownloadRequest, url: string, file: Script): Script {
   const { authorization = null } = settings;
   const all = [
     ...knownEntries(settings.headers),
@@ -228,7 +228,7 @@ function downloadUrl(settings: FetchRequest, url: string, file: Script): Script 
   ]);
 }
 
-function fetchFunctions(settings: FetchRequest): Script {
+function fetchFunctions(settings: DownloadRequest): Script {
   const { proxy = null } = settings;
   return script`${proxy === null ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
 c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${parseDigest(settings.checksum) ?? ""}

@@ -11,7 +11,7 @@ import {
 import listInstalledScript from "./list-installed.sh";
 import type { FlatpakSettings } from "./schema.ts";
 
-export interface InstalledRef {
+export interface InstalledFlatpakRef {
   /** The full ref, in the form `ID/ARCHITECTURE/BRANCH`. */
   readonly ref: string;
   readonly remote: string;
@@ -21,7 +21,7 @@ export interface InstalledRef {
 export interface FlatpakFacts {
   readonly hasFlatpak: boolean;
   /** All installed branches that match the configured name. */
-  readonly installed: readonly InstalledRef[];
+  readonly installed: readonly InstalledFlatpakRef[];
   readonly remotes: readonly string[];
 }
 

@@ -30,13 +30,13 @@ import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./
 import { pacman } from "./pacman/pacman.ts";
 import { findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import { parseSimulation, querySimulation, type TransactionSimulation } from "./transaction.ts";
+import { type PackageDryRunResult, parseSimulation, querySimulation } from "./transaction.ts";
 import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends InstalledPackageSnapshot {
   readonly manager: PackageManager;
   /** The result of a dry run of the pending installation or removal. It is unset if there was no dry run. */
-  readonly simulation?: TransactionSimulation;
+  readonly simulation?: PackageDryRunResult;
 }
 
 export const managers: readonly PackageManager[] = [

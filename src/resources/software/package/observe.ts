@@ -2,7 +2,7 @@
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
 import type { InstalledPackageSnapshot, PackageState } from "./package-manager.ts";
-import type { InstallState, PackageSettings } from "./schema.ts";
+import type { PackageInstallState, PackageSettings } from "./schema.ts";
 import { matchesVersion } from "./schema.ts";
 
 /** Checks whether a package is in the desired state, regardless of its version. */
@@ -63,7 +63,7 @@ function observeAutomatic(
   return reported.length === 0 ? (settings.automatic ?? false) : reported.includes(true);
 }
 
-const installStates: Readonly<Record<PackageState["state"], InstallState>> = {
+const installStates: Readonly<Record<PackageState["state"], PackageInstallState>> = {
   installed: "present",
   broken: "broken",
   configured: "absent",

@@ -95,14 +95,14 @@ export interface PackageTransactionScripts {
    * A fast path that skips the separate dry run. It is set if the package manager can refuse unsafe changes by itself,
    * as with `apt-get --no-remove`. A successful simulation then also proves that the packages exist.
    */
-  readonly guarded?: SelfCheckingPackageCommand;
+  readonly guarded?: InstallCommandWithoutDryRun;
 }
 
 /**
  * An install command that relies on the package manager's own safety checks, such as `apt-get --no-remove`. It saves a
  * separate name check and dry run, each of which would load all package lists.
  */
-export interface SelfCheckingPackageCommand {
+export interface InstallCommandWithoutDryRun {
   /**
    * A script that installs the packages. It fails without making changes if a package does not exist, or if it would
    * have to remove a package or change a held one.
@@ -151,7 +151,7 @@ export interface PackageManager {
   /**
    * The output patterns that show whether a package manager command succeeded or was blocked by another process's lock.
    */
-  readonly lock: CommandResultPatterns;
+  readonly lock: SuccessAndLockPatterns;
   /** The shell functions that the other scripts of this package manager call. */
   readonly functions: Script;
   /**
@@ -174,7 +174,7 @@ export interface PackageManager {
  * Shell `case` patterns that show whether a command succeeded or was blocked by a lock. They are matched against the
  * exit status, followed by a space and the command's output.
  */
-export interface CommandResultPatterns {
+export interface SuccessAndLockPatterns {
   /** Matches a command that failed because another process holds the lock. */
   readonly locked: Script;
   /** Matches a command that succeeded. The default matches exit status 0. */

@@ -8,7 +8,7 @@ import { getPackageNames, isRemoval } from "./names.ts";
 import { isInState, listPackagesToInstall } from "./observe.ts";
 import type { InstalledPackageSnapshot, PackageChange } from "./package-manager.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { TransactionSimulation } from "./transaction.ts";
+import type { PackageDryRunResult } from "./transaction.ts";
 
 /**
  * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a
@@ -39,8 +39,8 @@ export function findRequiredChange(
  */
 export function findMatchingSimulation(
   planned: Planned<PackageSettings>,
-  facts: InstalledPackageSnapshot & { readonly simulation?: TransactionSimulation },
-): TransactionSimulation | undefined {
+  facts: InstalledPackageSnapshot & { readonly simulation?: PackageDryRunResult },
+): PackageDryRunResult | undefined {
   const { simulation, packages } = facts;
   const names = findRequiredChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
   const isKnown = isRemoval(planned) || names.every((name) => packages.get(name)!.available?.length !== 0);

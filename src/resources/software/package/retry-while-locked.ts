@@ -3,7 +3,7 @@
  * their output, so that a lost connection cannot interrupt a command by closing its output stream.
  */
 import { raw, type Script, script } from "../../framework/index.ts";
-import type { CommandResultPatterns, LockWaitOptions } from "./package-manager.ts";
+import type { LockWaitOptions, SuccessAndLockPatterns } from "./package-manager.ts";
 
 /** A script that exits with an error unless it runs as root. */
 export const requireRootScript: Script = raw(
@@ -16,7 +16,7 @@ export const requireRootScript: Script = raw(
  */
 export const tryWithLock = (
   { lockTimeout }: LockWaitOptions,
-  { locked, succeeded = raw("'0 '*"), errorFilter }: CommandResultPatterns,
+  { locked, succeeded = raw("'0 '*"), errorFilter }: SuccessAndLockPatterns,
 ): Script => script`c3x_deadline=$(($(date +%s) + ${lockTimeout}))
 c3x_print_output() {
   ${errorFilter === undefined ? raw("") : script`printf '%s\n' "$1" | ${errorFilter} >&2 ||`}

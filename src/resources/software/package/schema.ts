@@ -47,10 +47,10 @@ const checkPatterns = (names: readonly string[], show: Show): string | undefined
  * The values of the `state` setting. `broken` cannot be configured. It is reported for an unfinished installation,
  * which therefore always counts as drift.
  */
-export type InstallState = "present" | "absent" | "purged" | "broken";
+export type PackageInstallState = "present" | "absent" | "purged" | "broken";
 
 const state: DeclaredAttribute<
-  InstallState,
+  PackageInstallState,
   { default: "present"; observed: true; inheritsHostValue: true }
 > = oneOf(["present", "absent", "purged"], {
   default: "present",

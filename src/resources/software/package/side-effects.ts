@@ -16,9 +16,9 @@ import {
 } from "../../framework/index.ts";
 import { getNameSetting, getPackageNames } from "./names.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { PackageSideEffect, TransactionSimulation } from "./transaction.ts";
+import type { PackageDryRunResult, PackageSideEffect } from "./transaction.ts";
 
-const getEffects = (simulation: TransactionSimulation | undefined): readonly PackageSideEffect[] =>
+const getEffects = (simulation: PackageDryRunResult | undefined): readonly PackageSideEffect[] =>
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
 
 /**
@@ -28,7 +28,7 @@ const getEffects = (simulation: TransactionSimulation | undefined): readonly Pac
  * @param allowed names and patterns of the packages that may be removed
  */
 export function listSideEffects(
-  simulation: TransactionSimulation | undefined,
+  simulation: PackageDryRunResult | undefined,
   allowed: readonly string[],
 ): SideEffects | undefined {
   if (simulation === undefined || "impossible" in simulation) return undefined;
@@ -57,14 +57,14 @@ function describeEffect(effect: PackageSideEffect): string {
   }
 }
 
-const listRemovedPackages = (simulation: TransactionSimulation | undefined): readonly string[] =>
+const listRemovedPackages = (simulation: PackageDryRunResult | undefined): readonly string[] =>
   getEffects(simulation).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
 
-type RemovalPermissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
+type AllowedPackageRemovals = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
 
 /** Returns the names and patterns of the packages that a step may remove as a side effect. */
 export const listRemovablePatterns = (
-  planned: RemovalPermissions,
+  planned: AllowedPackageRemovals,
   named: ReadonlySet<string>,
 ): readonly string[] => [
   ...new Set([...knownStrings(planned.allow_removal), ...knownStrings(planned.removed_later), ...named]),
@@ -75,7 +75,7 @@ export const listRemovablePatterns = (
  * plus any packages that other steps remove explicitly.
  */
 export const listAllowedRemovals = (
-  planned: RemovalPermissions,
+  planned: AllowedPackageRemovals,
   { named, shown }: PlannedRemovals,
 ): readonly string[] =>
   shown === undefined ? listRemovablePatterns(planned, named) : [...new Set([...shown, ...named])];
@@ -92,7 +92,7 @@ export const matchesAnyPattern = (patterns: readonly string[], name: string): bo
  */
 export function checkSideEffects(
   planned: Planned<PackageSettings>,
-  simulation: TransactionSimulation | undefined,
+  simulation: PackageDryRunResult | undefined,
   { named }: PlannedRemovals,
   hasOtherChanges: boolean,
 ): readonly Diagnostic[] {

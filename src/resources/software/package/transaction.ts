@@ -8,10 +8,10 @@
 
 import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
 import type {
+  InstallCommandWithoutDryRun,
   LockWaitOptions,
   PackageChange,
   PackageManager,
-  SelfCheckingPackageCommand,
 } from "./package-manager.ts";
 import { requireRootScript, tryWithLock } from "./retry-while-locked.ts";
 import sideEffectsLibrary from "./side-effects.sh";
@@ -26,7 +26,7 @@ export type PackageSideEffect =
  * The result of a package manager dry run: either the effects on other packages, or the error message if the dry run
  * failed.
  */
-export type TransactionSimulation = {
+export type PackageDryRunResult = {
   /** The names of the packages in the simulated change. */
   readonly of: readonly string[];
   /**
@@ -112,7 +112,7 @@ echo simulated`;
  *
  * @throws ResponseError if the output contains no simulation result
  */
-export function parseSimulation(output: string): TransactionSimulation {
+export function parseSimulation(output: string): PackageDryRunResult {
   const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(output)?.[1];
   if (reported === undefined)
     throw new ResponseError("the package manager did not return the result of the simulation");
@@ -147,7 +147,7 @@ function parseEffect([
 }
 
 /** Options that control which other packages may be removed, and when the package lists are updated. */
-export interface TransactionOptions {
+export interface PackageTransactionOptions {
   /** The names and patterns of the packages that may be removed as a side effect. */
   readonly removable: readonly string[];
   /**
@@ -164,7 +164,7 @@ export interface TransactionOptions {
 export function buildTransactionScript(
   manager: PackageManager,
   change: PackageChange,
-  { removable, listsAge }: TransactionOptions,
+  { removable, listsAge }: PackageTransactionOptions,
   lockOptions: LockWaitOptions,
 ): Script {
   const { checkNames, apply, guarded } = manager.transaction(change);
@@ -197,7 +197,7 @@ c3x_attempt() {
 const tryGuarded = ({
   apply,
   refused,
-}: SelfCheckingPackageCommand): Script => script`c3x_first=$({ ${apply}; } 2>&1) && return
+}: InstallCommandWithoutDryRun): Script => script`c3x_first=$({ ${apply}; } 2>&1) && return
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 

@@ -20,7 +20,7 @@ import {
 import { parseUnsafeLocation, reportLocation, reportOwner } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
-import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
+import { environmentSettings, type PythonEnvironmentSettings, parseProjectName } from "./schema.ts";
 
 export interface VirtualenvFacts extends ResolvedDirectory {
   /**
@@ -51,7 +51,7 @@ const functions = lines([reportLocation, reportOwner, raw(newestRequirementsLibr
 export const environmentFacts: FactQuery<
   VirtualenvFacts,
   VirtualenvQueryKey,
-  Planned<EnvironmentSettings>
+  Planned<PythonEnvironmentSettings>
 > = {
   subject: (settings) => [
     settings.path,

@@ -11,7 +11,7 @@ import {
   requireTrustedReferences,
   requireTrustedSettings,
 } from "./ownership-checks.ts";
-import type { EnvironmentSettings } from "./schema.ts";
+import type { PythonEnvironmentSettings } from "./schema.ts";
 
 export interface VirtualenvChange {
   /**
@@ -46,7 +46,10 @@ Builder(symlinks=True).create(sys.argv[1])`;
  * `venv` would run `python -m ensurepip` in the environment's directory and import modules from there (CPython
  * gh-98251). Another user could exploit that by shadowing a standard module such as `html`.
  */
-function buildVenvScript(desired: Desired<EnvironmentSettings>, action: VirtualenvChange["venv"]): Script {
+function buildVenvScript(
+  desired: Desired<PythonEnvironmentSettings>,
+  action: VirtualenvChange["venv"],
+): Script {
   const options = desired.system_site_packages ? ["--system-site-packages"] : [];
   const { python } = desired;
   const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
@@ -72,7 +75,10 @@ rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make
 }
 
 /** Returns a script that prepares the environment, and then installs and uninstalls its packages. */
-export function installEnvironment(desired: Desired<EnvironmentSettings>, change: VirtualenvChange): Script {
+export function installEnvironment(
+  desired: Desired<PythonEnvironmentSettings>,
+  change: VirtualenvChange,
+): Script {
   const { requirements_file: file, index_url: index } = desired;
   const links = desired.find_links ?? [];
   const packages = desired.packages ?? [];

@@ -6,7 +6,7 @@
 import { type Desired, type Script, script, trustChecks } from "../../framework/index.ts";
 import { toLocalPath } from "../shared/settings.ts";
 import { parseRequirementUrl } from "./requirement.ts";
-import type { EnvironmentSettings } from "./schema.ts";
+import type { PythonEnvironmentSettings } from "./schema.ts";
 
 /**
  * Prints the files that packages have installed outside site-packages, such as `./bin/flask`, according to their
@@ -28,7 +28,7 @@ ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3
  * in the step's settings. It must run after {@link requireTrustedEnvironment}. System libraries under `/usr/lib` are
  * not scanned. `share` is checked because pip follows symbolic links when it installs data files there.
  */
-export function requireTrustedSettings(desired: Desired<EnvironmentSettings>): Script {
+export function requireTrustedSettings(desired: Desired<PythonEnvironmentSettings>): Script {
   const paths = [
     ...[desired.requirements_file, desired.index_url].flatMap((location) => location ?? []),
     ...(desired.find_links ?? []),

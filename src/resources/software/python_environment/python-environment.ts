@@ -38,7 +38,7 @@ import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
 import { emptyEnvironment, installEnvironment, type VirtualenvChange } from "./install.ts";
-import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
+import { environmentSettings, type PythonEnvironmentSettings, parseProjectName } from "./schema.ts";
 
 const exists = ({ condition }: VirtualenvFacts): boolean => condition === "working" || condition === "broken";
 
@@ -87,7 +87,7 @@ export const pythonEnvironmentKind = defineStep({
 
 const listDrift = (
   { condition, versions, hasNewerRequirements, owner }: VirtualenvFacts,
-  settings: Pick<Stored<EnvironmentSettings>, "owner" | "versions">,
+  settings: Pick<Stored<PythonEnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
   ...describeOwnerMismatch(settings.owner, owner),
   ...(condition === "broken" ? ["the interpreter is missing or has a different version"] : []),
@@ -104,7 +104,7 @@ const listDrift = (
 const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
 
 /** Marks `versions` as "known after apply" if the apply has to run pip. */
-function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
+function planEnvironment({ diff }: ModifyRequest<PythonEnvironmentSettings>): void {
   const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isIgnored("path");
   if (!hasDrifted && !hasAnyChange(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
     return;
@@ -115,7 +115,7 @@ function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
 function checkPathAndInterpreter({
   planned: { path, python },
   facts: { condition, otherInterpreters },
-}: PreconditionRequest<EnvironmentSettings, VirtualenvFacts>): Problems {
+}: PreconditionRequest<PythonEnvironmentSettings, VirtualenvFacts>): Problems {
   if (condition === "occupied")
     return [pathConflictWarning(`${path} is neither a virtual environment nor an empty directory`)];
   if (otherInterpreters === undefined || python instanceof Unknown) return [];
@@ -131,7 +131,7 @@ function checkPathAndInterpreter({
 }
 
 function chooseVenvChange(
-  request: ApplyRequest<EnvironmentSettings, VirtualenvFacts>,
+  request: ApplyRequest<PythonEnvironmentSettings, VirtualenvFacts>,
 ): VirtualenvChange["venv"] {
   const {
     desired,
@@ -144,7 +144,9 @@ function chooseVenvChange(
   return isEdited(request, ["system_site_packages"]) ? "configure" : "keep";
 }
 
-function applyEnvironment(request: ApplyRequest<EnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
+function applyEnvironment(
+  request: ApplyRequest<PythonEnvironmentSettings, VirtualenvFacts>,
+): readonly Operation[] {
   const { desired, prior, facts } = request;
   const { path } = desired;
   if (
@@ -179,7 +181,7 @@ function applyEnvironment(request: ApplyRequest<EnvironmentSettings, VirtualenvF
 function deleteEnvironment({
   prior: { path },
   facts,
-}: DeleteRequest<EnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
+}: DeleteRequest<PythonEnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
   if (!exists(facts)) return [];
   const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
 name=\${PWD##*/}

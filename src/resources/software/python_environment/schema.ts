@@ -87,4 +87,4 @@ export const environmentSettings = {
   on_remove: onRemove,
 };
 
-export type EnvironmentSettings = typeof environmentSettings;
+export type PythonEnvironmentSettings = typeof environmentSettings;

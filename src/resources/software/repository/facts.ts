@@ -10,12 +10,12 @@ import {
 } from "../../framework/index.ts";
 import { managers } from "../package/facts.ts";
 import type { PackageManager } from "../package/package-manager.ts";
-import { formats, type RepositoryFormat } from "./formats.ts";
+import { formats, type RepositoryFileFormat } from "./formats.ts";
 import type { RepositorySettings } from "./schema.ts";
 
 export interface RepositoryFacts {
   readonly manager: PackageManager;
-  readonly format: RepositoryFormat;
+  readonly format: RepositoryFileFormat;
   /** The content of the repository's definition file, or null if the file does not exist. */
   readonly definition: string | null;
   readonly keySha256: string | null;

@@ -15,26 +15,26 @@ import {
 } from "../../framework/index.ts";
 import type { definitionSettings, keySettings, RepositorySettings } from "./schema.ts";
 
-type Repository = Settings<RepositorySettings>;
+type ResolvedRepositorySettings = Settings<RepositorySettings>;
 
 /** The settings that determine the paths of a repository's files. */
-type RepositoryFileNameSettings = Pick<Repository, "name" | "key_name">;
+type RepositoryFileNameSettings = Pick<ResolvedRepositorySettings, "name" | "key_name">;
 
 /** The settings that determine the content of a repository's `.sources`, `.repo` or `.list` file. */
-export type RepositoryDefinition = Pick<
-  Repository,
+export type RepositoryFileContentSettings = Pick<
+  ResolvedRepositorySettings,
   "name" | (typeof definitionSettings | typeof keySettings)[number]
 >;
 
 /** Describes how one package manager stores, activates and verifies a repository. */
-export interface RepositoryFormat {
+export interface RepositoryFileFormat {
   readonly path: (settings: RepositoryFileNameSettings) => string;
   readonly keyPath: (settings: RepositoryFileNameSettings) => string;
   /**
    * Renders the repository file without its `enabled` field. That field is added separately, so that drift in `enabled`
    * can be ignored independently of the rest of the file.
    */
-  readonly render: (settings: RepositoryDefinition) => string;
+  readonly render: (settings: RepositoryFileContentSettings) => string;
   readonly addEnabledFlag: (definition: string, enabled: boolean) => string;
   readonly removeEnabledFlag: (text: string) => string;
   /** Matches the content of a repository file if the repository is disabled. */
@@ -44,15 +44,15 @@ export interface RepositoryFormat {
    * It runs at plan time, so some values may be unknown.
    */
   readonly check?: (
-    planned: Pick<Planned<RepositorySettings>, keyof RepositoryDefinition>,
+    planned: Pick<Planned<RepositorySettings>, keyof RepositoryFileContentSettings>,
   ) => readonly Diagnostic[];
   /**
    * Returns a script that makes the package manager load the new repository file and key. Like `refresh`, it can call
    * the shell helpers in `PackageManager.functions`.
    */
-  readonly activate?: (settings: RepositoryDefinition) => Script;
+  readonly activate?: (settings: RepositoryFileContentSettings) => Script;
   /** Returns a script that fetches only this repository's index, and fails if the index is unusable. */
-  readonly refresh: (settings: RepositoryDefinition) => Script;
+  readonly refresh: (settings: RepositoryFileContentSettings) => Script;
 }
 
 export const hasKey = ({
@@ -62,7 +62,7 @@ export const hasKey = ({
 
 /** Renders the generated fields, overridden by the user's `options`. Field names are case-insensitive. */
 function renderFields(
-  settings: RepositoryDefinition,
+  settings: RepositoryFileContentSettings,
   separator: string,
   generatedFields: Readonly<Record<string, string>>,
 ): string {
@@ -76,7 +76,7 @@ function renderFields(
 /** Checks whether an apt suite is the path of a flat repository. */
 export const isFlatSuite = (suite: string): boolean => suite.endsWith("/");
 
-const apt: RepositoryFormat = {
+const apt: RepositoryFileFormat = {
   path: ({ name }) => `/etc/apt/sources.list.d/${name}.sources`,
   keyPath: ({ name }) => `/etc/apt/keyrings/${name}.asc`,
   render: (settings) =>
@@ -122,7 +122,7 @@ const rpmKeyPath = ({ name }: RepositoryFileNameSettings): string => `/etc/pki/r
 const rpmFormat = (
   directory: string,
   extraFields: Readonly<Record<string, string>>,
-): Omit<RepositoryFormat, "refresh"> => ({
+): Omit<RepositoryFileFormat, "refresh"> => ({
   path: ({ name }) => `${directory}/${name}.repo`,
   keyPath: rpmKeyPath,
   render: (settings) =>
@@ -149,13 +149,13 @@ const rpmFormat = (
       : [],
 });
 
-const dnf: RepositoryFormat = {
+const dnf: RepositoryFileFormat = {
   ...rpmFormat("/etc/yum.repos.d", {}),
   refresh: ({ name }) =>
     script`c3x_dnf ${["--disablerepo=*", `--enablerepo=${name}`, ...["skip_if_unavailable", "metadata_expire"].map((option) => `--setopt=${name}.${option}=0`)]} makecache`,
 };
 
-const zypper: RepositoryFormat = {
+const zypper: RepositoryFileFormat = {
   // Set `type` explicitly. Otherwise zypper detects the repository type and rewrites the file.
   ...rpmFormat("/etc/zypp/repos.d", { type: "rpm-md", autorefresh: "1" }),
   // Import the configured key explicitly, because --gpg-auto-import-keys would trust any key that the server offers.
@@ -164,7 +164,7 @@ const zypper: RepositoryFormat = {
   refresh: ({ name }) => script`c3x_zypper refresh --force --repo ${name}`,
 };
 
-const apk: RepositoryFormat = {
+const apk: RepositoryFileFormat = {
   path: ({ name }) => `/etc/apk/repositories.d/${name}.list`,
   keyPath: ({ name, key_name: keyName }) => `/etc/apk/keys/${keyName ?? name}`,
   render: ({ url }) => `${url}\n`,
@@ -208,6 +208,6 @@ case $c3x_out in *ERROR:* | *WARNING:*) c3x_print_output "$c3x_out"; false ;; es
 };
 
 /** The repository formats, keyed by the name of the package manager. */
-export const formats: ReadonlyMap<string, RepositoryFormat> = new Map(
+export const formats: ReadonlyMap<string, RepositoryFileFormat> = new Map(
   Object.entries({ apt, dnf, yum: dnf, zypper, apk }),
 );

@@ -21,7 +21,7 @@ import { withPackageManager } from "../package/transaction.ts";
 import { toLocalPath } from "../shared/settings.ts";
 import armorKeyScript from "./armor-key.sh";
 import type { RepositoryFacts } from "./facts.ts";
-import type { RepositoryDefinition } from "./formats.ts";
+import type { RepositoryFileContentSettings } from "./formats.ts";
 import { hasKey } from "./formats.ts";
 import rollbackScript from "./rollback.sh";
 import type { RepositorySettings } from "./schema.ts";
@@ -38,7 +38,7 @@ export interface RepositoryChange {
  * directory of an unsigned local repository. A path that contains a variable such as `$releasever` is cut off before
  * the variable.
  */
-function listLocalSources(desired: RepositoryDefinition): readonly string[] {
+function listLocalSources(desired: RepositoryFileContentSettings): readonly string[] {
   const options = new Map(knownEntries(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
   const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
   const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);

@@ -38,9 +38,9 @@ import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import {
   applyMount,
+  type DesiredAndCurrentMount,
   desiredMountState,
   entryValues,
-  type MountRequest,
   needsFreshMount,
   plannedEntry,
   removeMount,
@@ -204,12 +204,14 @@ function findPreconditionError(
   return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;
 }
 
-const mustBeMountable = (request: MountRequest): boolean =>
+const mustBeMountable = (request: DesiredAndCurrentMount): boolean =>
   desiredMountState(request.desired) === true ||
   request.facts.live !== undefined ||
   isRequiredAtBoot(plannedEntry(request));
 
-function findWarnings(request: MountRequest & { readonly desired: Settings<MountSettings> }): Problems {
+function findWarnings(
+  request: DesiredAndCurrentMount & { readonly desired: Settings<MountSettings> },
+): Problems {
   const { facts } = request;
   const { source, type, options }: Settings<MountSettings> = request.desired;
   const { live, elsewhere, mounts, types } = facts;

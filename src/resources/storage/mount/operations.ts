@@ -29,7 +29,10 @@ import { type MountSettings, mountSettings } from "./schema.ts";
 import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } from "./scripts.ts";
 
 /** A mount's desired settings and its current state on the host. Used during both plan and apply. */
-export type MountRequest = Pick<ApplyRequest<MountSettings, MountFacts>, "desired" | "facts" | "isIgnored">;
+export type DesiredAndCurrentMount = Pick<
+  ApplyRequest<MountSettings, MountFacts>,
+  "desired" | "facts" | "isIgnored"
+>;
 
 /**
  * Returns whether the file system must be mounted, or undefined if it is mounted on demand and either state is
@@ -63,7 +66,7 @@ export const entryValues = (
  * Returns the entry that fstab will contain after the apply. Settings whose drift is ignored keep their current values
  * from fstab. If the entry was deleted after the plan, the planned source and type are used.
  */
-export function plannedEntry({ desired, facts, isIgnored }: MountRequest): FstabEntry {
+export function plannedEntry({ desired, facts, isIgnored }: DesiredAndCurrentMount): FstabEntry {
   const [old] = facts.entries;
   return {
     path: normalizeSlashes(desired.path),
@@ -94,7 +97,7 @@ export function needsFreshMount(
  * Returns the operations that create or update a mount. The file system is mounted before fstab is written, so that a
  * broken entry never reaches fstab and breaks the next boot.
  */
-export function applyMount(request: MountRequest): readonly Operation[] {
+export function applyMount(request: DesiredAndCurrentMount): readonly Operation[] {
   const { desired, facts, isIgnored } = request;
   const [old] = facts.entries;
   const entry = plannedEntry(request);
@@ -122,7 +125,7 @@ const writeEntry = ({ fstab, entries }: MountFacts, entry: FstabEntry | undefine
   writeFstab(fstab, ({ path }) => entries.some((old) => old.path === path), entry);
 
 function willBeMounted(
-  { desired, facts: { live, foreign }, isIgnored }: MountRequest,
+  { desired, facts: { live, foreign }, isIgnored }: DesiredAndCurrentMount,
   { options }: FstabEntry,
 ): boolean {
   const isMounted = live !== undefined || foreign.length > 0;
@@ -135,7 +138,7 @@ function willBeMounted(
  * Returns an operation that test-mounts an fstab entry, so that a broken entry cannot fail the next boot. The test is
  * skipped if the entry is optional at boot, or if the apply mounts it anyway.
  */
-function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[] {
+function bootTest(request: DesiredAndCurrentMount, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;
   if (!isRequiredAtBoot(entry)) return [];
   if (!willBeMounted(request, entry)) return [testMount(entry)];
@@ -155,7 +158,7 @@ const checkPaths = (entry: FstabEntry): Operation =>
       "Use paths in directories that only root can write to, or set allow_replaceable_paths = true if you trust the other users.",
   });
 
-function liveOperations(request: MountRequest, entry: FstabEntry): readonly Operation[] {
+function liveOperations(request: DesiredAndCurrentMount, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;
   const {
     live,

@@ -21,9 +21,9 @@ export interface DeviceFacts {
 }
 
 /** The `uuid` attribute in the plan or the state. */
-type RecordedUuid = MaybeUnknown<string> | null;
+type RecordedDeviceUuid = MaybeUnknown<string> | null;
 
-const lacksUuid = (device: BlockDeviceProbeResult | undefined, uuid: RecordedUuid): uuid is string =>
+const lacksUuid = (device: BlockDeviceProbeResult | undefined, uuid: RecordedDeviceUuid): uuid is string =>
   typeof uuid === "string" &&
   uuid !== "" &&
   device !== undefined &&
@@ -55,7 +55,7 @@ export const searchForUuid = <F extends DeviceFacts>() => ({
     settings: { uuid },
   }: {
     facts: F;
-    settings: { readonly uuid: RecordedUuid };
+    settings: { readonly uuid: RecordedDeviceUuid };
   }): Probe | undefined =>
     lacksUuid(facts.device, uuid) ? { type: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
   parse: ({ response, facts }: { response: CommandResponse; facts: F }): F => ({
@@ -72,7 +72,7 @@ export const searchForUuid = <F extends DeviceFacts>() => ({
  */
 export function describeUuidMismatch(
   path: string,
-  uuid: RecordedUuid,
+  uuid: RecordedDeviceUuid,
   { device, movedTo }: DeviceFacts,
 ): string | undefined {
   const found = readUuid(device);

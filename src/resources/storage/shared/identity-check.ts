@@ -47,7 +47,7 @@ export const identityError = <N extends string>(setting: N) =>
 
 /**
  * The computed `device_missing` attribute, for resource types that can detect a detached disk
- * ({@link DeviceChecks.isDetached}).
+ * ({@link DeviceIdentityChecks.isDetached}).
  */
 export const deviceMissing = bool({
   computed: true,
@@ -61,14 +61,14 @@ type DeviceIdentityAttributes = {
   readonly identity_error: Attribute<string>;
 };
 
-/** The desired settings, prior state and host facts that {@link DeviceChecks.findPreconditionError} checks. */
+/** The desired settings, prior state and host facts that {@link DeviceIdentityChecks.findPreconditionError} checks. */
 export type DevicePreconditionRequest<S, F> = Pick<
   ApplyRequest<S, F>,
   "desired" | "facts" | "prior" | "isIgnored"
 >;
 
 /** The checks that prevent a storage resource from modifying the wrong device. */
-export interface DeviceChecks<S, F> {
+export interface DeviceIdentityChecks<S, F> {
   /** The name of the setting that holds the device path, such as `source` for a mount. */
   readonly setting: SettingName<S>;
   /** Other settings that the user can edit to resolve a UUID mismatch, such as `type` after a disk was reformatted. */
@@ -119,7 +119,7 @@ export function defineStorageStep<
     mismatch,
     isDetached,
     findPreconditionError,
-  }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
+  }: DeviceIdentityChecks<NoInfer<S>, NoInfer<F>>,
 ): ReturnType<typeof defineStep> {
   const { settings, occupies, read, plan } = definition;
   const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, remove this step from the state with ${stateRmCommand}. The next apply will then use the replacement.`;

@@ -26,10 +26,10 @@ import type { SwapFacts } from "./facts.ts";
 import type { SwapSettings } from "./schema.ts";
 
 /** The swap settings that are stored in the options of an fstab entry. */
-type SwapOptions = Pick<Settings<SwapSettings>, "active" | "priority">;
+type SwapFstabOptions = Pick<Settings<SwapSettings>, "active" | "priority">;
 
 /** Reads the `active` and `priority` settings from the options of a swap entry in fstab. */
-export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
+export const parseSwapOptions = ({ options }: FstabEntry): SwapFstabOptions => ({
   active: !options.includes("noauto"),
   priority: Number(/(?:^|,)pri=(\d+)/.exec(options.join())?.[1] ?? -1),
 });
@@ -75,7 +75,7 @@ export function applySwap({
  * @param isNewFile whether the file is recreated, in which case its previous UUID and label no longer exist
  */
 function updateFstab(
-  { active, priority }: SwapOptions,
+  { active, priority }: SwapFstabOptions,
   path: string,
   facts: SwapFacts,
   isNewFile: boolean,

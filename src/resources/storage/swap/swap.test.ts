@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ReadResult, SharedQueryLookup } from "../../framework/fact-query.ts";
+import type { ReadResult, SharedFactLookup } from "../../framework/fact-query.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
@@ -20,7 +20,7 @@ function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {
   });
   const { lookups, join } = swapKind.facts.split!(path);
   // The first lookup reads fstab, and the second one runs the kind's script.
-  const found = join(<A>(lookup: SharedQueryLookup<A>) =>
+  const found = join(<A>(lookup: SharedFactLookup<A>) =>
     lookup === lookups[0]
       ? (present(textFile(fstab)) as ReadResult<A>)
       : lookup.query.parse(output, [path])[0]!,

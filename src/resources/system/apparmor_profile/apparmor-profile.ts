@@ -39,7 +39,7 @@ import {
 } from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
 import { parseDeclaredProfiles } from "./profiles.ts";
-import { type ProfileSettings, profileSettings } from "./schema.ts";
+import { type ApparmorProfileSettings, profileSettings } from "./schema.ts";
 
 type ProfileNameSetting = { readonly name: string };
 
@@ -82,7 +82,7 @@ export const apparmorProfileKind = defineStep({
 function readValues({
   settings,
   facts,
-}: ReadRequest<ProfileSettings, ApparmorFacts>): PartialValues<ProfileSettings> {
+}: ReadRequest<ApparmorProfileSettings, ApparmorFacts>): PartialValues<ApparmorProfileSettings> {
   const content =
     settings.content === null
       ? undefined
@@ -106,7 +106,7 @@ const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
   });
 
 function checkProfile(
-  desired: Desired<ProfileSettings>,
+  desired: Desired<ApparmorProfileSettings>,
   facts: ApparmorFacts,
   ignoresMode: boolean,
 ): Problems {
@@ -149,7 +149,7 @@ function configureProfile({
   facts,
   prior,
   isIgnored,
-}: ApplyRequest<ProfileSettings, ApparmorFacts>): readonly Operation[] {
+}: ApplyRequest<ApparmorProfileSettings, ApparmorFacts>): readonly Operation[] {
   const mode = desired.mode === ignored || isIgnored("mode") ? facts.linked : desired.mode;
   const content = desired.content ?? undefined;
   const file = {
@@ -207,7 +207,7 @@ function linkMode(profile: ProfileNameSetting, mode: string): Operation {
  * Returns the operations that remove a profile. If the step does not manage the content, the file is kept and its mode
  * is reset to enforce.
  */
-function removeProfile(prior: Stored<ProfileSettings>, facts: ApparmorFacts): readonly Operation[] {
+function removeProfile(prior: Stored<ApparmorProfileSettings>, facts: ApparmorFacts): readonly Operation[] {
   const unlink = facts.linked === "enforce" ? [] : [linkMode(prior, "enforce")];
   const isLive = prior.live && facts.loaded !== undefined && facts.file.content !== undefined;
   if (prior.content === null) return isLive ? [...unlink, load(prior)] : unlink;

@@ -3,7 +3,7 @@
  */
 import { bool, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
-export type ProfileSettings = typeof profileSettings;
+export type ApparmorProfileSettings = typeof profileSettings;
 
 export const profileSettings = {
   name: string({

@@ -14,14 +14,20 @@ import {
   script,
   type TextFile,
 } from "../../framework/index.ts";
-import { kernelName, loadFile, type ModuleConfig, optionsFile, parseModuleFiles } from "./files.ts";
-import type { ModuleSettings } from "./schema.ts";
+import {
+  type KernelModuleFileSettings,
+  kernelName,
+  loadFile,
+  optionsFile,
+  parseModuleFiles,
+} from "./files.ts";
+import type { KernelModuleSettings } from "./schema.ts";
 
-export interface ModuleFacts {
+export interface KernelModuleFacts {
   readonly load: TextFile;
   readonly options: TextFile;
   /** The settings parsed from the kernel module's files in `modules-load.d` and `modprobe.d`. */
-  readonly stored: ModuleConfig;
+  readonly stored: KernelModuleFileSettings;
   readonly loaded: boolean;
   readonly builtIn: boolean;
   readonly hasModprobe: boolean;
@@ -58,7 +64,7 @@ const filesystemModules = new Map([
   ["iso9660", ["isofs"]],
 ]);
 
-export const moduleFacts = defineSystemQuery<ModuleFacts, string, Planned<ModuleSettings>>({
+export const moduleFacts = defineSystemQuery<KernelModuleFacts, string, Planned<KernelModuleSettings>>({
   subject: ({ name }) => name,
   files: (name) => [loadFile(name), optionsFile(name)],
   buildScript: (names) => script`c3x_programs modprobe
@@ -88,7 +94,7 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
  * An extra host query that lists the installed kernel modules before one is loaded, so that a misspelled name can be
  * reported.
  */
-export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
+export const installedModules: FollowUpHooks<KernelModuleSettings, KernelModuleFacts> = {
   buildProbe({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
     const loads = state === "loaded" && live !== false && !loaded && !builtIn;
     if (!loads || purpose === "refresh" || purpose === "verify") return undefined;

@@ -1,7 +1,7 @@
 import { knownEntries } from "../../framework/index.ts";
 
 /** The settings that are stored in a module's files in `modules-load.d` and `modprobe.d`. */
-export interface ModuleConfig {
+export interface KernelModuleFileSettings {
   readonly state: "loaded" | "blocked" | "on_demand";
   readonly options: Readonly<Record<string, string | null>>;
 }
@@ -30,7 +30,7 @@ const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ?
  */
 const blockingLines = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
-export function formatOptionsFile(name: string, { state, options }: ModuleConfig): string {
+export function formatOptionsFile(name: string, { state, options }: KernelModuleFileSettings): string {
   const words = knownEntries(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
   return [
     "# Managed by Conn3x.",
@@ -41,7 +41,7 @@ export function formatOptionsFile(name: string, { state, options }: ModuleConfig
 }
 
 /** Parses the contents of a module's files in `modules-load.d` and `modprobe.d` into settings. */
-export function parseModuleFiles(name: string, load: string, options: string): ModuleConfig {
+export function parseModuleFiles(name: string, load: string, options: string): KernelModuleFileSettings {
   const lines = options.split("\n").map((line) => line.trim());
   const assignments = lines
     .filter((line) => line.startsWith(`options ${name} `))

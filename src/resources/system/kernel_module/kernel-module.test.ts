@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
-import type { ModuleFacts } from "./facts.ts";
+import type { KernelModuleFacts } from "./facts.ts";
 import { kernelModuleKind as kind } from "./kernel-module.ts";
 
-const unloaded: ModuleFacts = {
+const unloaded: KernelModuleFacts = {
   load: textFile(undefined),
   options: textFile(undefined),
   stored: { state: "on_demand", options: {} },
@@ -16,7 +16,7 @@ const unloaded: ModuleFacts = {
   installed: new Set(["dummy"]),
 };
 const module = (settings: PlainObject) => testObject(kind, { name: "dummy", ...settings });
-const apply = (settings: PlainObject, facts: Partial<ModuleFacts> = {}, prior?: PlainObject) =>
+const apply = (settings: PlainObject, facts: Partial<KernelModuleFacts> = {}, prior?: PlainObject) =>
   describeOperations(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
 
 test("configures a module to load at boot only after it has loaded successfully", () => {
@@ -34,7 +34,7 @@ test("blocks a module by its name before unloading it", () => {
   ]);
 });
 
-test.each<[string, PlainObject, Partial<ModuleFacts>, PlainObject?]>([
+test.each<[string, PlainObject, Partial<KernelModuleFacts>, PlainObject?]>([
   ["live = false", { live: false }, {}],
   ["a built-in module", {}, { builtIn: true }],
   ["an externally managed state", { drift: { mode: null, ignore: ["state"] } }, {}, module({})],

@@ -39,9 +39,15 @@ import {
   wholeFile,
   writeText,
 } from "../../framework/index.ts";
-import { installedModules, type ModuleFacts, moduleFacts } from "./facts.ts";
-import { formatOptionsFile, kernelName, loadFile, type ModuleConfig, optionsFile } from "./files.ts";
-import { type ModuleSettings, moduleSettings } from "./schema.ts";
+import { installedModules, type KernelModuleFacts, moduleFacts } from "./facts.ts";
+import {
+  formatOptionsFile,
+  type KernelModuleFileSettings,
+  kernelName,
+  loadFile,
+  optionsFile,
+} from "./files.ts";
+import { type KernelModuleSettings, moduleSettings } from "./schema.ts";
 
 export const kernelModuleKind = defineStep({
   name: "kernel_module",
@@ -95,15 +101,19 @@ export const kernelModuleKind = defineStep({
 });
 
 function liveChange(
-  { state, live }: Desired<ModuleSettings>,
-  { loaded, builtIn }: ModuleFacts,
+  { state, live }: Desired<KernelModuleSettings>,
+  { loaded, builtIn }: KernelModuleFacts,
 ): "load" | "unload" | undefined {
   if (!live || builtIn || state === "on_demand") return undefined;
   if (state === "blocked") return loaded ? "unload" : undefined;
   return loaded ? undefined : "load";
 }
 
-function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignoresState: boolean): Problems {
+function checkModule(
+  desired: Desired<KernelModuleSettings>,
+  facts: KernelModuleFacts,
+  ignoresState: boolean,
+): Problems {
   if (desired.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
     const detail = `This module is required to mount ${quoted(facts.bootMount.path)} from /etc/fstab. If it is blocked, the host may boot into emergency mode, where sshd does not run. Skip this step on this host. Alternatively, first remove the /etc/fstab entry or add the option "nofail" to it.`;
     return [
@@ -134,8 +144,8 @@ function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignor
 }
 
 function warnIfBuiltIn(
-  { name, state, options }: Settings<ModuleSettings>,
-  { builtIn }: ModuleFacts,
+  { name, state, options }: Settings<KernelModuleSettings>,
+  { builtIn }: KernelModuleFacts,
 ): readonly Diagnostic[] {
   if (!builtIn || (state !== "blocked" && knownEntries(options).length === 0)) return [];
   const detail = `${name} is built into the running kernel, so it cannot be blocked and reads its parameters from the kernel command line. This step only affects kernels that provide it as a loadable module.`;
@@ -150,12 +160,12 @@ function configureModule({
   desired,
   facts,
   isIgnored,
-}: ApplyRequest<ModuleSettings, ModuleFacts>): readonly Operation[] {
+}: ApplyRequest<KernelModuleSettings, KernelModuleFacts>): readonly Operation[] {
   const { name, state, options } = desired;
   const change = isIgnored("state") ? undefined : liveChange(desired, facts);
   // If drift in a setting is ignored, keep its current value from the configuration files on the host, not from the
   // running kernel.
-  const stored: ModuleConfig = {
+  const stored: KernelModuleFileSettings = {
     state: state === ignored || isIgnored("state") ? facts.stored.state : state,
     options: options === ignored || isIgnored("options") ? facts.stored.options : options,
   };
@@ -182,8 +192,8 @@ function configureModule({
  */
 function setParameters(
   name: string,
-  { options }: ModuleConfig,
-  { stored }: ModuleFacts,
+  { options }: KernelModuleFileSettings,
+  { stored }: KernelModuleFacts,
 ): readonly Operation[] {
   const [before, after] = [new Map(knownEntries(stored.options)), new Map(knownEntries(options))];
   const changed = [...new Set([...before.keys(), ...after.keys()])].filter(

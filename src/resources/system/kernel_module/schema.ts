@@ -3,7 +3,7 @@
  */
 import { bool, entries, matching, oneOf, onRemove, string, stringMap } from "../../framework/index.ts";
 
-export type ModuleSettings = typeof moduleSettings;
+export type KernelModuleSettings = typeof moduleSettings;
 
 export const moduleSettings = {
   name: string({

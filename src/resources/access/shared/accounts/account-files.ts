@@ -21,7 +21,7 @@ import {
   type User,
 } from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
-import type { AccountTools, NewUser, UserFields } from "./account-tools.ts";
+import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-tools.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 
@@ -47,7 +47,7 @@ const addMemberProgram = `${removeMemberProgram}; $4 = $4 ($4 == "" ? "" : ",") 
 
 const editGroupFiles = (change: (file: string) => Script): Script => lines(["gshadow", "group"].map(change));
 
-const setMember: AccountTools["setMember"] = (group, user, isMember) =>
+const setMember: AccountScriptBuilder["setMember"] = (group, user, isMember) =>
   editGroupFiles((file) =>
     editAccountFile(
       file,
@@ -153,7 +153,11 @@ find . -mindepth 1 -xdev -depth ! -path ${`*/${temporaryNamePattern}/*`} -user $
 chown ${newUid} .`;
 }
 
-function changeUser(user: User, { uid, gid, comment, home, shell }: UserFields, movesHome: boolean): Script {
+function changeUser(
+  user: User,
+  { uid, gid, comment, home, shell }: PasswdFields,
+  movesHome: boolean,
+): Script {
   const moved = { ...user, home: home ?? user.home };
   const move = script`[ ! -e "./$c3x_name" ] || c3x_refuse 'already exists'
 ${requireSameFileSystem(user.home)}
@@ -192,7 +196,7 @@ function deleteUser(user: User, removesHome: boolean, database: AccountDatabase)
   ]);
 }
 
-export const accountFileTools: AccountTools = {
+export const accountFileTools: AccountScriptBuilder = {
   prologue,
   homeBase: script`/home`,
   addUser,

@@ -16,7 +16,7 @@ import {
 /**
  * The passwd fields to set for a user. An undefined field is left unchanged, or gets the host's default for a new user.
  */
-export interface UserFields {
+export interface PasswdFields {
   readonly uid?: number | undefined;
   /** The ID of the user's primary group. */
   readonly gid?: number | undefined;
@@ -25,14 +25,14 @@ export interface UserFields {
   readonly shell?: string | undefined;
 }
 
-export interface NewUser extends UserFields {
+export interface NewUser extends PasswdFields {
   readonly name: string;
   readonly isSystem: boolean;
   readonly createsHome: boolean;
 }
 
 /** Builds the shell scripts that change users and groups. All scripts are run under `set -e`. */
-export interface AccountTools {
+export interface AccountScriptBuilder {
   /** The shell helper functions that must be defined before any of the user and group scripts run. */
   readonly prologue: Script;
   /** A shell expression that expands to the base directory for new home directories, such as `/home`. */
@@ -42,7 +42,7 @@ export interface AccountTools {
    * with the user's name.
    */
   addUser(user: NewUser, database: AccountDatabase): Script;
-  changeUser(user: User, fields: UserFields, movesHome: boolean): Script;
+  changeUser(user: User, fields: PasswdFields, movesHome: boolean): Script;
   deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script;
   /** Returns a script that sets a user's password hash in /etc/shadow without exposing the hash in the process list. */
   setPassword(name: string, field: string): Script;
@@ -68,7 +68,7 @@ export const accountsLock = (): string => "/etc/passwd";
  * @param mayTakeLong whether the commands process a whole home directory, which can be slow
  */
 export const buildAccountOperations = (
-  { prologue }: AccountTools,
+  { prologue }: AccountScriptBuilder,
   purpose: string,
   commands: readonly Script[],
   mayTakeLong = false,

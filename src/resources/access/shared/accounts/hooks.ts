@@ -9,14 +9,14 @@ import {
   readFailureRefusal,
 } from "../../../framework/index.ts";
 import { accountFileTools } from "./account-files.ts";
-import type { AccountTools } from "./account-tools.ts";
+import type { AccountScriptBuilder } from "./account-tools.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 
 /**
  * The plan diff methods that are needed to plan values that the host assigns, such as a UID. `N` is a union of setting
  * names, such as `"uid" | "home"`.
  */
-interface AccountDiff<N> {
+interface AccountPlanDiff<N> {
   get(name: "state"): Plain;
   prior(name: "state"): Plain;
   isKnown(name: "state"): boolean;
@@ -33,7 +33,7 @@ interface AccountDiff<N> {
  * @param names the settings that the host assigns unless they are configured
  */
 export function planHostAssignedValues<N extends string>(
-  diff: NoInfer<AccountDiff<N>>,
+  diff: NoInfer<AccountPlanDiff<N>>,
   names: readonly N[],
 ): void {
   const isAbsent = diff.get("state") === "absent";
@@ -44,7 +44,7 @@ export function planHostAssignedValues<N extends string>(
   }
 }
 
-type AccountReadFailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
+type AccountReadFailure = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
   readonly settings: Parameters<typeof isDesiredAbsent>[0] & { readonly name: string };
 };
 
@@ -54,7 +54,7 @@ type AccountReadFailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "
  */
 export const refuseUnreadableAccount =
   (noun: "user" | "group") =>
-  ({ settings, failure, phase }: AccountReadFailureRequest): readonly Refusal[] =>
+  ({ settings, failure, phase }: AccountReadFailure): readonly Refusal[] =>
     phase === "plan" || (phase === "delete" && isDesiredAbsent(settings))
       ? []
       : [readFailureRefusal(`The ${noun} ${settings.name}`, failure)];
@@ -63,5 +63,5 @@ export const refuseUnreadableAccount =
  * Selects the implementation that changes accounts on a host: shadow-utils if it is installed, and direct file edits
  * otherwise.
  */
-export const selectAccountTools = ({ hasShadowUtils }: AccountDatabase): AccountTools =>
+export const selectAccountTools = ({ hasShadowUtils }: AccountDatabase): AccountScriptBuilder =>
   hasShadowUtils ? shadowUtils : accountFileTools;

@@ -8,14 +8,14 @@ import {
   script,
   walkFunctions,
 } from "../../../framework/index.ts";
-import type { AccountTools, UserFields } from "./account-tools.ts";
+import type { AccountScriptBuilder, PasswdFields } from "./account-tools.ts";
 
 const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);
 
 const option = (name: string, value: string | number | undefined): readonly string[] =>
   value === undefined ? [] : [name, String(value)];
 
-const toUserOptions = ({ uid, gid, comment, home, shell }: UserFields): readonly string[] => [
+const toUserOptions = ({ uid, gid, comment, home, shell }: PasswdFields): readonly string[] => [
   ...option("-u", uid),
   ...option("-g", gid),
   ...option("-c", comment),
@@ -65,7 +65,7 @@ ${usermod} || {
   exit $status
 }`;
 
-export const shadowUtils: AccountTools = {
+export const shadowUtils: AccountScriptBuilder = {
   prologue: script``,
   homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
   addUser({ name, isSystem, createsHome, ...fields }) {

@@ -2,7 +2,7 @@
 import { fingerprint } from "../../../framework/index.ts";
 import { normalisePublicKey } from "./canonical-key.ts";
 
-export interface KeyLine {
+export interface SshPublicKeyLine {
   /**
    * The fields that precede the key: the options in `authorized_keys`, or the marker and host names in `known_hosts`.
    */
@@ -22,7 +22,7 @@ const fieldPattern = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
  * Parses a line from an `authorized_keys`, `known_hosts` or `.pub` file. Returns undefined if the line is a comment or
  * does not contain a valid public key.
  */
-export function parseKeyLine(wholeLine: string): KeyLine | undefined {
+export function parseKeyLine(wholeLine: string): SshPublicKeyLine | undefined {
   // sshd ignores everything after the first NUL character in a line.
   const line = wholeLine.split("\0", 1)[0]!;
   if (isBlankOrComment(line)) return undefined;
@@ -39,13 +39,13 @@ export function parseKeyLine(wholeLine: string): KeyLine | undefined {
 
 export const isBlankOrComment = (line: string): boolean => /^\s*(#|$)/.test(line);
 
-export const parseKeyLines = (text: string | undefined): readonly KeyLine[] =>
+export const parseKeyLines = (text: string | undefined): readonly SshPublicKeyLine[] =>
   (text ?? "").split("\n").flatMap((line) => parseKeyLine(line) ?? []);
 
-export const formatKeyLine = ({ before, key, comment }: KeyLine): string =>
+export const formatKeyLine = ({ before, key, comment }: SshPublicKeyLine): string =>
   [...before, key, comment].join(" ").trimEnd();
 
-export const getKeyFingerprint = ({ key }: Pick<KeyLine, "key">): string =>
+export const getKeyFingerprint = ({ key }: Pick<SshPublicKeyLine, "key">): string =>
   fingerprint(Buffer.from(key.split(" ")[1]!, "base64"));
 
 /**

@@ -2,14 +2,14 @@
 import type { Operation } from "../../../framework/operation.ts";
 import { splitLines } from "../../../framework/text/lines.ts";
 import { textFile } from "../../../framework/text/testing/files.ts";
-import type { SshFile } from "./ssh-file.ts";
+import type { OpensshFileFacts } from "./ssh-file.ts";
 
 /** Returns a well-formed Ed25519 public key whose data repeats the given letter. */
 export const testKey = (letter: string): string =>
   `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)}`;
 
 /** Returns the facts about an existing file. */
-export const sshFile = (path: string, text: string): SshFile => ({
+export const sshFile = (path: string, text: string): OpensshFileFacts => ({
   ...textFile(text),
   path,
   lines: splitLines(Buffer.from(text)),

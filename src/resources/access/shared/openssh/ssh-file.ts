@@ -38,7 +38,7 @@ import {
 } from "../../../framework/index.ts";
 import homeFileLibrary from "./home-file.sh";
 
-export interface SshFile extends TextFile {
+export interface OpensshFileFacts extends TextFile {
   /** The absolute path of the file, or undefined if the user or the home directory does not exist. */
   readonly path: string | undefined;
   /** The path of the user's home directory if that directory does not exist. It is used in error messages. */
@@ -115,10 +115,12 @@ export function buildSshFileQuery(location: string): Script {
     : script`c3x_print_text_file ${removeExtraSlashes(location)} y`;
 }
 
-export const parseSshFile = (record: Sections, location: string): ReadResult<SshFile> =>
+export const parseSshFile = (record: Sections, location: string): ReadResult<OpensshFileFacts> =>
   splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, removeExtraSlashes(location));
 
-export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string, SshFileLocation> => ({
+export const sshFileFacts = (
+  locate: SshFileLocator,
+): FactQuery<OpensshFileFacts, string, SshFileLocation> => ({
   subject: locate,
   hidesResponse: true,
   maxResponseBytes: maxContentsResponseBytes,
@@ -127,7 +129,7 @@ export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string,
     parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
 });
 
-function parseHomeFile(record: Sections): ReadResult<SshFile> {
+function parseHomeFile(record: Sections): ReadResult<OpensshFileFacts> {
   if (record.has("failed"))
     return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
   const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
@@ -143,8 +145,8 @@ function parseHomeFile(record: Sections): ReadResult<SshFile> {
 export function parseFile(
   record: Sections,
   path: string,
-  { account, section }: Pick<SshFile, "account"> & { readonly section?: string } = {},
-): ReadResult<SshFile> {
+  { account, section }: Pick<OpensshFileFacts, "account"> & { readonly section?: string } = {},
+): ReadResult<OpensshFileFacts> {
   const found = parseTextFile(record, path, section);
   if (found.state !== "present") return found;
   const { content = Buffer.alloc(0) } = found.facts;
@@ -175,7 +177,7 @@ export const sshFilesLock = (): string => "/~/.ssh";
  */
 export function editSshFile(
   location: string,
-  facts: SshFile,
+  facts: OpensshFileFacts,
   edit: (lines: readonly TextLine[]) => readonly TextLine[],
   createdFile = false,
 ): readonly Operation[] {

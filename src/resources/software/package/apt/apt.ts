@@ -7,12 +7,12 @@
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type {
-  CommandResultPatterns,
   PackageChange,
   PackageListUpdater,
   PackageManager,
   PackageSpec,
   PackageTransactionScripts,
+  SuccessAndLockPatterns,
 } from "../package-manager.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
@@ -23,7 +23,7 @@ import repairScript from "./repair.sh";
  * The output patterns that show that another process holds apt's lock. apt's own `DPkg::Lock::Timeout` option is not
  * used, because it does not cover all locks and requires apt 1.9.11.
  */
-const lock: CommandResultPatterns = {
+const lock: SuccessAndLockPatterns = {
   locked: raw(
     "*'Could not get lock'* | *'Unable to lock'* | *'Unable to acquire'* | *'locked by another process'*",
   ),

@@ -51,7 +51,7 @@ const parseAutomatic = (text: string): ReadonlySet<string> =>
     ),
   );
 
-interface DpkgRow {
+interface DpkgQueryRow {
   readonly name: string;
   readonly architecture: string;
   readonly want: string;
@@ -79,7 +79,7 @@ export function parseInstalled(output: string, names: readonly string[]): Instal
   };
 }
 
-function parseRow(line: string): DpkgRow {
+function parseRow(line: string): DpkgQueryRow {
   const [name, architecture, want, status, version, ...more] = line.split("\t");
   if (version === undefined || more.length > 0)
     throw new ResponseError(`dpkg-query printed the unexpected line "${line}"`);
@@ -90,11 +90,11 @@ function parseRow(line: string): DpkgRow {
 function getPackageState(
   requestedName: string,
   native: string,
-  rows: readonly DpkgRow[],
+  rows: readonly DpkgQueryRow[],
   automatic: ReadonlySet<string>,
 ): PackageState {
   const [name, architecture] = requestedName.split(":");
-  const fits = (row: DpkgRow) =>
+  const fits = (row: DpkgQueryRow) =>
     row.name === name &&
     (architecture === undefined || architecture === native
       ? [native, "all"].includes(row.architecture)
