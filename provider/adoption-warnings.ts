@@ -5,7 +5,7 @@
 
 import type { PlanResponse, Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
-import { getFields } from "../src/revision/proposed-object.ts";
+import { getFields } from "../src/revision/proposed-new-state.ts";
 import { unmarkDeep } from "../src/values/marks.ts";
 import { isWhollyKnown } from "../src/values/nested-values.ts";
 import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";

@@ -27,7 +27,7 @@ import {
 import { getPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import { isNull, type Value } from "../src/values/value.ts";
-import { valueKey } from "../src/values/value-key.ts";
+import { valueKey } from "../src/values/value-lookup-key.ts";
 import { hostObjectKey } from "./conflict-checks.ts";
 import { createMemberCheck } from "./list-item-removal-warnings.ts";
 

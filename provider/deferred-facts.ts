@@ -4,7 +4,7 @@
  * known fact differed at that point, it would fail with "Provider produced inconsistent final plan".
  */
 import type { Provider } from "../src/core/index.ts";
-import { getFields } from "../src/revision/proposed-object.ts";
+import { getFields } from "../src/revision/proposed-new-state.ts";
 import { wasSkipped } from "../src/revision/skipped-instances.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 

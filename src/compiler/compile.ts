@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../
 import { quoted } from "../diagnostics/quote-names.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
+import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-module-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type DependencyCycles, findCycles } from "./check/cycles.ts";
@@ -26,11 +26,11 @@ import { type DirectoryDeclarations, declareAll } from "./declare/collect-declar
 import type { KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
-import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
+import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-ssh-secrets.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
-import { findGaps } from "./source/skipped-ranges.ts";
+import { findGaps } from "./source/syntax-error-ranges.ts";
 
 export interface CompileOptions {
   /** The directory as the user specified it. */

@@ -8,7 +8,7 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
-import { getFields } from "../revision/proposed-object.ts";
+import { getFields } from "../revision/proposed-new-state.ts";
 import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
@@ -21,7 +21,6 @@ import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
-import { plainObject } from "./object-conversion.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
@@ -36,6 +35,7 @@ import { restrictReads } from "./read/untrusted-reads.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
+import { plainObject } from "./terraform-value-conversion.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";
 
 /**

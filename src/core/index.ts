@@ -4,7 +4,7 @@
  */
 
 // The provider and the types of its calls.
-export type { DriftDescriptionsByAttribute } from "../resources/framework/differences.ts";
+export type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
   ApplyRequest,
@@ -33,7 +33,7 @@ export { hostChangedError } from "./apply/preflight-check.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
 export type { LoginSettingsProblem } from "../host/login/index.ts";
-export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/configured-login.ts";
+export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";
 export { findRevertedSettings } from "./plan/reverted-settings.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId } from "./import/import-id.ts";
@@ -49,10 +49,10 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
 export { memberNames } from "./members/track-list-items.ts";
-export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
+export { adoptionKeys, plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-claims.ts";
-export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
-export { hasIdentityError } from "./objects/data-loss.ts";
+export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
+export { hasIdentityError } from "./objects/data-loss-warning.ts";
 export {
   findRetentions,
   isAliasOnlyChange,

@@ -6,7 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { DriftDescriptionsByAttribute } from "../resources/framework/differences.ts";
+import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";

@@ -35,7 +35,7 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
-import { createLoginLookup } from "./plan/logins.ts";
+import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { createSelection } from "./select/selection.ts";
 import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/selection-options.ts";
 import { checkLimitPatterns } from "./select/unmatched-filters.ts";

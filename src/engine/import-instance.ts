@@ -13,7 +13,7 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
-import { createLoginLookup } from "./plan/logins.ts";
+import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { type ImportTarget, importNotConfiguredError, importObject } from "./plan/stored/imports.ts";
 import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
 import { editState } from "./state/edit.ts";

@@ -47,7 +47,7 @@ export {
   type RootModuleEvaluator,
   createRootEvaluator,
   listSecretVariableStrings,
-} from "./static-plan.ts";
+} from "./static-evaluation.ts";
 export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
 export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { validateHosts } from "./validate.ts";

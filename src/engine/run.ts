@@ -19,9 +19,9 @@ import {
   collectMovedBlocks,
   type MovedInstance,
   type StateAfterMoves,
-} from "./plan/stored/moves.ts";
+} from "./plan/stored/moved-blocks.ts";
 import type { Plan } from "./plan.ts";
-import { checkForDeadlock, checkForForeignResources } from "./run-checks.ts";
+import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
 import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
 import {
   createRecordingProvider,

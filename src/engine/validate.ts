@@ -10,16 +10,16 @@ import type { InstanceKey } from "../values/address.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { isUnknown } from "../values/value.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
+import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { addFailingHosts } from "./evaluate/failing-hosts.ts";
+import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
+import { getInventory } from "./evaluate/hosts/inventory.ts";
 import {
   checkCircuitHosts,
   findUsableHosts,
   type InvalidHostOverrides,
-} from "./evaluate/hosts/circuit-hosts.ts";
-import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
-import { getInventory } from "./evaluate/hosts/inventory.ts";
-import { checkRunOnHost } from "./evaluate/hosts/run-on.ts";
+} from "./evaluate/hosts/validate-hosts-argument.ts";
+import { checkRunOnHost } from "./evaluate/hosts/validate-run-on.ts";
 import {
   type LoadedConfiguration,
   type LoadedResource,
@@ -31,7 +31,7 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { type InstanceBindings, unknownBindings } from "./evaluate/names/instance-bindings.ts";
 import { ResourceValueStore } from "./evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { createUnknownNameResolver } from "./evaluate/names/unknown-names.ts";
+import { createUnknownNameResolver } from "./evaluate/names/unsupported-references.ts";
 import { withoutSecrets } from "./evaluate/redact-diagnostics.ts";
 import {
   expandResource,

@@ -9,10 +9,10 @@ import { quoted } from "../diagnostics/quote-names.ts";
 import { sanitizeLine } from "../diagnostics/terminal-text.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
-import { validateExportedKinds } from "./plugin-kinds.ts";
 import { checkPluginsAllowed, type EnvironmentVariables, type PluginLoadContext } from "./plugin-opt-in.ts";
 import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
+import { validateExportedKinds } from "./validate-resource-types.ts";
 
 export interface LoadedPlugins {
   /** The diagnostics from loading the plug-ins. The list is empty if `conn3x.json` does not exist. */

@@ -71,7 +71,7 @@ import { aclKind } from "./access/acl/acl.ts";
 import { permissionsKind } from "./files/permissions/permissions.ts";
 import { capabilitiesKind } from "./access/capabilities/capabilities.ts";
 import { waitForKind } from "./control/wait_for/wait-for.ts";
-import { commandData } from "./scripts/command/command-data.ts";
+import { commandData } from "./scripts/command/command-data-source.ts";
 import type { DataSource } from "./framework/data-source.ts";
 import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";

@@ -3,7 +3,7 @@
 import { isWhollyKnown } from "../values/nested-values.ts";
 import type { Path } from "../values/path.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
-import { type ConfigEditsAndDrift, getRootName } from "./object-comparison.ts";
+import { type ConfigEditsAndDrift, getRootName } from "./edits-and-drift.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
 
 /**

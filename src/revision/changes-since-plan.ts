@@ -6,7 +6,7 @@ import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-object.ts";
+import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /**
  * The prior, planned and current attributes of a resource, which the apply compares to detect changes since the plan.

@@ -11,14 +11,14 @@ import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from "./change-reasons.ts";
 import { substituteIgnoredSettings } from "./drift-policy.ts";
-import { type ConfigEditsAndDrift, compareObjects, getRootName } from "./object-comparison.ts";
+import { type ConfigEditsAndDrift, compareObjects, getRootName } from "./edits-and-drift.ts";
 import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
 import {
   getFields,
   isEquivalentOnHost,
   proposeFields,
   type ResourceAttributesAndBlocks,
-} from "./proposed-object.ts";
+} from "./proposed-new-state.ts";
 import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {

@@ -18,7 +18,7 @@ import { attributeEntries, type BlockSchema, isConfigurable } from "../values/sc
 import { isNull, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder } from "./content-placeholder.ts";
-import { isEquivalentValue, type ResourceAttributesAndBlocks } from "./proposed-object.ts";
+import { isEquivalentValue, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 

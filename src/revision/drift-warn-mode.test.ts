@@ -3,7 +3,7 @@ import { buildHostResourceSchema } from "../resources/framework/settings.ts";
 import { fromPlain } from "../values/plain-data.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
-import { getFields } from "./proposed-object.ts";
+import { getFields } from "./proposed-new-state.ts";
 
 const schema = buildHostResourceSchema("", {
   pattern: string({ required: true, description: "" }),

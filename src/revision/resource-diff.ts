@@ -10,7 +10,7 @@ import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/pla
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { isEquivalentOnHost, type ResourceAttributesAndBlocks } from "./proposed-object.ts";
+import { isEquivalentOnHost, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = UntypedAttributeDeclarations> = DeclaredAttributeName<S> | Path;

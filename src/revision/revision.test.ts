@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromPlain, type PlainObject } from "../values/plain-data.ts";
 import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
-import { getFields } from "./proposed-object.ts";
+import { getFields } from "./proposed-new-state.ts";
 import { generateRevision, touchesHost } from "./revision.ts";
 
 describe("generateRevision", () => {

@@ -8,7 +8,7 @@ import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-object.ts";
+import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boolean | undefined {

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 import { convert } from "./convert.ts";
+import { typeText } from "./format-type.ts";
 import {
   boolType,
   dynamicType,
@@ -14,7 +15,6 @@ import {
   type Type,
   tupleOf,
 } from "./type.ts";
-import { typeText } from "./type-text.ts";
 import { unify } from "./unify.ts";
 import {
   boolValue,

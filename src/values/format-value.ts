@@ -3,11 +3,11 @@
  * that evaluates to that value.
  */
 import { BigFloat } from "./big-float.ts";
+import { friendlyTypeName } from "./format-type.ts";
 import { goQuote } from "./lexical-rules.ts";
 import { isElements, isEntries } from "./nested-values.ts";
 import { compareText, sortedEntries } from "./set-order.ts";
 import type { Type } from "./type.ts";
-import { friendlyTypeName } from "./type-text.ts";
 import { isMarked, Unknown, type Value } from "./value.ts";
 
 /**

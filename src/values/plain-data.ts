@@ -5,9 +5,9 @@
  * the nearest double, which preserves every decimal with up to 15 significant digits.
  */
 import { BigFloat } from "./big-float.ts";
+import { friendlyTypeName } from "./format-type.ts";
 import { isElements } from "./nested-values.ts";
 import { dynamicType, type Type } from "./type.ts";
-import { friendlyTypeName } from "./type-text.ts";
 import {
   boolValue,
   nullValue,

@@ -1,7 +1,8 @@
 /** @module Explains why one type cannot be converted to another, like cty's `convert.MismatchMessage`. */
+
+import { friendlyConstraintName, friendlyTypeName } from "./format-type.ts";
 import { compareText } from "./set-order.ts";
 import { type Type, typeEquals } from "./type.ts";
-import { friendlyConstraintName, friendlyTypeName } from "./type-text.ts";
 import { isConvertible } from "./unify.ts";
 
 type ObjectType = Extract<Type, { kind: "object" }>;

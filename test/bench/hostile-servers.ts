@@ -4,7 +4,7 @@
 import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import {
   flooders,

@@ -9,7 +9,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../src/host/ssh/login/login-defaults.ts";
 import type { Session } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { LabHost } from "../support/lab/host.ts";

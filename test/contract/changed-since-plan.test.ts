@@ -23,7 +23,11 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import type { SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { createDriver, normalizeSettings, type StoredInstance } from "../../src/sdk/testing/harness.ts";
+import {
+  createDriver,
+  normalizeSettings,
+  type StoredInstance,
+} from "../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue } from "../../src/values/value.ts";

@@ -9,7 +9,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import { sshBlock } from "../../src/host/login/index.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { createDriver } from "../../src/sdk/testing/harness.ts";
+import { createDriver } from "../../src/sdk/testing/engine-simulator.ts";
 import { isWhollyKnown } from "../../src/values/nested-values.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";

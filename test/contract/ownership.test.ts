@@ -23,7 +23,7 @@ import type { Script } from "../../src/host/shell/script.ts";
 import { HostError } from "../../src/host/ssh/host-error.ts";
 import type { Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { createDriver, type EngineSimulator } from "../../src/sdk/testing/harness.ts";
+import { createDriver, type EngineSimulator } from "../../src/sdk/testing/engine-simulator.ts";
 import { formatPath } from "../../src/values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";

@@ -23,7 +23,7 @@ import { fromWireValue, toWireValue } from "../../provider/wire/values.ts";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import type { ProviderUnderTest } from "../../src/sdk/testing/harness.ts";
+import type { ProviderUnderTest } from "../../src/sdk/testing/engine-simulator.ts";
 import { deriveAction } from "../../src/sdk/testing/provider-response-assertions.ts";
 import type { Path } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";

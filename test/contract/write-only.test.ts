@@ -9,7 +9,11 @@ import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findContradiction } from "../../src/revision/plan-consistency.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
-import { createDriver, normalizeSettings, type StoredInstance } from "../../src/sdk/testing/harness.ts";
+import {
+  createDriver,
+  normalizeSettings,
+  type StoredInstance,
+} from "../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";

@@ -4,7 +4,11 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { type AppliedInstance, createDriver, type StoredInstance } from "../../src/sdk/testing/harness.ts";
+import {
+  type AppliedInstance,
+  createDriver,
+  type StoredInstance,
+} from "../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { labHosts } from "../support/lab/for-tests.ts";

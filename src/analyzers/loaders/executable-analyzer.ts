@@ -6,7 +6,7 @@
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import type { PluginLoadContext } from "../../plugins/plugin-opt-in.ts";
 import { findProgram } from "../../plugins/program/discovery.ts";
-import { resolvePinnedProgram } from "../../plugins/program/pinning.ts";
+import { resolvePinnedProgram } from "../../plugins/program/pin-checksums.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { type PluginProcess, startPlugin } from "../../plugins/program/plugin-process.ts";
 import {

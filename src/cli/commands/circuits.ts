@@ -15,7 +15,7 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { writeFile } from "../../platform/files/write.ts";
 import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { formatCircuit, formatCircuitList } from "../reference/circuit-text.ts";
+import { formatCircuit, formatCircuitList } from "../reference/bundled-module-help.ts";
 
 const readPage = async (name: string): Promise<string> =>
   (await readRegular(join(readyMadeDirectory(name), "README.md"))).toString("utf8");

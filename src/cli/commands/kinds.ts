@@ -7,7 +7,7 @@ import { didYouMean } from "../../diagnostics/suggestions.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { formatKind, formatKindList, getKindDisplayName } from "../reference/kind-text.ts";
+import { formatKind, formatKindList, getKindDisplayName } from "../reference/resource-type-help.ts";
 
 export async function runKinds({ terminal, args }: CommandContext): Promise<ExitCode> {
   const all = documentedKinds();

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import type { Colors } from "picocolors/types";
 import { createSessionPool, resolveLogin } from "../../host/ssh/index.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../platform/files/write.ts";
-import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
+import { circuitText, configPath, files, templateText } from "./sample-configuration.ts";
 
 /** The terminal output and command runner that the demo uses. */
 export interface DemoTerminalAndRunner {

@@ -4,7 +4,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { lockFile } from "../../plugins/program/lock-file.ts";
-import { pinPrograms } from "../../plugins/program/pinning.ts";
+import { pinPrograms } from "../../plugins/program/pin-checksums.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
 import type { CommandContext } from "../command.ts";
 import type { BooleanOptionSpec } from "../command-line/option.ts";

@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
-import { getPluginKindName } from "../../plugins/resource/kind-name.ts";
+import { getPluginKindName } from "../../plugins/resource/resource-type-name.ts";
 import { resourcePrefix } from "../../plugins/settings-file.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { SingleValueOptionSpec } from "../command-line/option.ts";

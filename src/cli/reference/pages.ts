@@ -12,8 +12,14 @@ import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
 import { getCommandPagePath, renderCommandPage } from "./command-page.ts";
 import { errorsPage } from "./errors-page.ts";
-import { firstSentence, formatKindTitle, getKindPagePath, isFacts, renderKindPage } from "./kind-page.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
+import {
+  firstSentence,
+  formatKindTitle,
+  getKindPagePath,
+  isFacts,
+  renderKindPage,
+} from "./resource-type-page.ts";
 import { rulePages } from "./rule-pages.ts";
 import { attributesTable, blockSections, settingsTable } from "./settings-tables.ts";
 

@@ -8,9 +8,9 @@ import { validateConfiguration } from "../../engine/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { kinds } from "../../resources/index.ts";
-import { constructCircuits } from "./construct-circuits.ts";
-import { constructKinds } from "./construct-kinds.ts";
 import { referencePages } from "./pages.ts";
+import { constructCircuits } from "./ready-made-circuit-typings.ts";
+import { constructKinds } from "./step-kind-typings.ts";
 
 const root = join(import.meta.dirname, "../../../docs/reference");
 const pages = referencePages();

@@ -1,7 +1,8 @@
 /** @module Renders the settings and read-only attributes of a resource schema as Markdown tables. */
+
+import { friendlyConstraintName } from "../../values/format-type.ts";
 import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { friendlyConstraintName } from "../../values/type-text.ts";
 import { code, table } from "./markdown.ts";
 
 /** Renders the table of a block's configurable settings. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { formatAddressWithoutHost } from "./group-identical-changes.ts";
-import { instanceFromAddress } from "./instance-from-address.ts";
+import { instanceFromAddress } from "./parse-resource-address.ts";
 
 test.each([
   ['conn3x_file.web__a["h1"]', "conn3x_file.web__a"],

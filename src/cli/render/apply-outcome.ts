@@ -16,8 +16,8 @@ import { formatMemberPath } from "../../values/step-name.ts";
 import { formatNameList } from "./change-description.ts";
 import type { AppliedChangeResult } from "./circuits/apply-results.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
-import { describeSkippedHosts } from "./circuits/run-scope.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
+import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";
 import { hasNoHostObject } from "./plan.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unrefreshed-hosts.ts";
 

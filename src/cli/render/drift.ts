@@ -8,15 +8,15 @@ import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-object.ts";
-import { type PlanSectionRenderOptions, renderSections } from "./circuits/circuit-sections.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
+import { type PlanSectionRenderOptions, renderSections } from "./circuits/plan-sections.ts";
 import {
   type DescribedInstanceList,
   describeUnchanged,
   type InstanceDisplayDetails,
 } from "./circuits/row-grouping.ts";
-import { describeCoverage } from "./circuits/run-scope.ts";
+import { describeCoverage } from "./circuits/targeting-and-rollout-lines.ts";
 import {
   collectHosts,
   describeUnreadHosts,

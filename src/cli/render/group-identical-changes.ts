@@ -10,7 +10,7 @@ import { getPath } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ChangeReasonLookups, describeChange } from "./change-description.ts";
-import { instanceFromAddress } from "./instance-from-address.ts";
+import { instanceFromAddress } from "./parse-resource-address.ts";
 import type { PlanOutputLine } from "./plan-line.ts";
 import { listReplacementSteps } from "./replacement-operations.ts";
 import { renderResourceBlock } from "./resource-block.ts";

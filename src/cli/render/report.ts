@@ -10,14 +10,14 @@ import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
 import type { AppliedChangeResult } from "./circuits/apply-results.ts";
-import { stateAppearances } from "./circuits/display-states.ts";
 import {
   createPlanListing,
   type DescribedInstanceList,
   type InstanceDisplayDetails,
 } from "./circuits/row-grouping.ts";
-import { renderRolloutOrder } from "./circuits/run-scope.ts";
+import { stateAppearances } from "./circuits/status-labels.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
+import { renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
 import {
   belongsToCircuit,

@@ -9,7 +9,7 @@ import { createSessionPool, type HostTracingOptions, type SessionPool } from "..
 import type { ParsedOptions } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
-import { hostEventLine, hostEventText } from "../render/host-event.ts";
+import { hostEventLine, hostEventText } from "../render/connection-event-text.ts";
 import { type LogDirectory, openLogDirectory } from "./log-directory.ts";
 
 /** The logging options for `createSessionPool`. The object is empty if logging is disabled. */

@@ -8,7 +8,7 @@ import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from 
 import { resourceName } from "../generated-names.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";
 import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
-import { resolveForAllHosts } from "./call-scope.ts";
+import { resolveForAllHosts } from "./module-call-scope.ts";
 import { changesOutput } from "./module-interface-names.ts";
 
 /**

@@ -13,7 +13,7 @@ import { findArgumentAdvice, type UnsupportedArgumentHint } from "../declare/ans
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
 import { isNeverNull, isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
-import { checkNumberStrings } from "./number-strings.ts";
+import { checkNumberStrings } from "./lossy-number-conversions.ts";
 
 export interface SettingsValidationContext {
   /** The name of the block as it appears in messages, such as `file`. */

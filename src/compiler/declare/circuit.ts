@@ -5,12 +5,12 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { declareCall } from "../calls/declare-call.ts";
+import { declareCall } from "../calls/read-module-call.ts";
 import type { Configuration } from "../model.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { playKeywordAdvice } from "./ansible-keywords.ts";
 import { type BlockBodyContent, type BlockBodySchema, readBody } from "./body-reader.ts";
-import { declareCircuitMove } from "./circuit-moves.ts";
+import { declareCircuitMove } from "./circuit-moved-blocks.ts";
 import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
 import { declareHandler } from "./handler.ts";
 import { declareFleet, fleetAttributes } from "./host-execution-settings.ts";

@@ -25,7 +25,7 @@ import type {
   VariableBlock,
 } from "../model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
-import { findSkippedNames, hasGap } from "../source/skipped-ranges.ts";
+import { findSkippedNames, hasGap } from "../source/syntax-error-ranges.ts";
 import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
 import { declareAnalyzer } from "./analyzer.ts";
 import { declareCheck } from "./check.ts";
@@ -34,7 +34,7 @@ import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
 import { checkNoLabels } from "./labels.ts";
 import { declareLocals, declareOutput } from "./locals-and-outputs.ts";
 import { declareModule } from "./module.ts";
-import { declareImport, declareMoved, declareRemoved } from "./moves.ts";
+import { declareImport, declareMoved, declareRemoved } from "./moved-removed-import-blocks.ts";
 import { declareResource } from "./resource.ts";
 import { declareVariable } from "./variable.ts";
 

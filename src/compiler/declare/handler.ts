@@ -8,8 +8,8 @@ import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
-import { declareKind } from "./kind.ts";
 import { readNameLabel } from "./labels.ts";
+import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 
 /** Reads a `handler` block. Returns undefined if the block has no valid name. */

@@ -19,7 +19,7 @@ import {
   literalKey,
   literalString,
 } from "../hosts/literal-expressions.ts";
-import { circuitHostTarget, externalHostTarget, type SshTargetHost } from "../hosts/login.ts";
+import { circuitHostTarget, externalHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import type { CircuitNameScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";

@@ -13,7 +13,7 @@ import {
 } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
 import { literalKey } from "../hosts/literal-expressions.ts";
-import { toValidatorEntries, toValidatorInput } from "../hosts/validator-input.ts";
+import { toValidatorEntries, toValidatorInput } from "../hosts/ssh-validator-input.ts";
 import { jumpHostsFromBlocks } from "./bastions.ts";
 import { readBody, readSingleBlock } from "./body-reader.ts";
 import type { SshDeclaration } from "./declaration.ts";

@@ -13,9 +13,9 @@ import { taskKeywordAdvice } from "./ansible-keywords.ts";
 import { type BlockBodySchema, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";
 import type { HandlerNotification, KindRegistry, StepDeclaration } from "./declaration.ts";
-import { declareKind } from "./kind.ts";
 import { readNameLabel } from "./labels.ts";
 import { readReferenceList } from "./reference-list.ts";
+import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareTags } from "./tags.ts";
 

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { buildProviderBlock } from "../lower/provider-logins.ts";
+import { buildProviderBlock } from "../lower/provider-ssh-secrets.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";

@@ -13,7 +13,7 @@ import {
 import type { Expression, ObjectExpression } from "../../lang/hcl/syntax-tree.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { isNullLiteral, literalKey } from "./literal-expressions.ts";
-import { toValidatorInput } from "./validator-input.ts";
+import { toValidatorInput } from "./ssh-validator-input.ts";
 
 /** The expressions that define one host. */
 export interface HostDefinition {

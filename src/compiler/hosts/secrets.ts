@@ -31,14 +31,14 @@ import { visitExpression } from "../lower/rewrite-expression.ts";
 import { type CircuitNameScope, createSecretScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NormalisedHosts } from "./hosts.ts";
-import { buildJumpHostSecretMaps } from "./jump-path.ts";
 import { isNullLiteral } from "./literal-expressions.ts";
 import {
   circuitHostTarget,
   resolveLoginJumpHosts,
   resolveLoginSetting,
   type SshSettingSources,
-} from "./login.ts";
+} from "./ssh-block.ts";
+import { buildJumpHostSecretMaps } from "./ssh-proxy-settings.ts";
 
 type StepOrHandler = StepDeclaration | HandlerDeclaration;
 

@@ -9,11 +9,11 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
-import { lowerCall } from "../calls/lower-call.ts";
+import { lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
 import { checkNotSensitive } from "../check/sensitive-hosts.ts";
-import { checkMoves } from "../declare/circuit-moves.ts";
+import { checkMoves } from "../declare/circuit-moved-blocks.ts";
 import {
   type CircuitDeclaration,
   getAnnotations,
@@ -26,10 +26,10 @@ import {
 import { hostsLocalName } from "../generated-names.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
-import { checkCircuitLogin } from "../hosts/login.ts";
 import { planSecrets } from "../hosts/secrets.ts";
+import { checkCircuitLogin } from "../hosts/ssh-block.ts";
 import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
-import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/skipped-ranges.ts";
+import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/syntax-error-ranges.ts";
 import {
   type CircuitDeclarationsByName,
   findDirectDependencies,
@@ -38,7 +38,7 @@ import {
 } from "./dependencies.ts";
 import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
 import { declareFacts, lowerFacts } from "./facts.ts";
-import { lowerMoves } from "./moves.ts";
+import { lowerMoves } from "./moved-blocks.ts";
 import { createHostScope } from "./scope.ts";
 import { lowerHandler, lowerStep, type StepCompileContext } from "./step-or-handler.ts";
 import { buildAt } from "./syntax-builder.ts";

@@ -8,7 +8,7 @@ import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../generated-names.ts";
-import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
+import { mayHaveSkippedMember } from "../source/syntax-error-ranges.ts";
 import { orderMembers } from "./execution-order.ts";
 import { type EarlierStepsAndModules, indexEarlierMembers } from "./scope.ts";
 

@@ -5,7 +5,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
-import { buildLoginBlock, circuitHostTarget } from "../hosts/login.ts";
+import { buildLoginBlock, circuitHostTarget } from "../hosts/ssh-block.ts";
 import type { Resource } from "../model.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { visitExpression } from "./rewrite-expression.ts";

@@ -12,7 +12,7 @@ import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
-import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
+import { mayHaveSkippedMember } from "../source/syntax-error-ranges.ts";
 import { type ExpressionReplacer, rewriteBody, rewriteExpression } from "./rewrite-expression.ts";
 import type { CircuitNameScope, OutOfScopeNameError } from "./scope.ts";
 import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";

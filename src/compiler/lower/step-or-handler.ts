@@ -18,13 +18,13 @@ import { resolveRunOn } from "../declare/run-on.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
-import { buildLoginBlock, circuitHostTarget, type SshTargetHost } from "../hosts/login.ts";
 import type { CircuitSshSecrets } from "../hosts/secrets.ts";
+import { buildLoginBlock, circuitHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
-import { buildLaterRemovals } from "./later-package-removals.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
+import { buildLaterRemovals } from "./pending-package-removals.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,

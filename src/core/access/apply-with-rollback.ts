@@ -12,7 +12,7 @@ import {
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { renewMatchingLogins, type WarningReporter } from "./renew-logins.ts";
+import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
 
 /**
  * Applies a change that could break SSH access, then opens a new SSH connection to test it. The change is rolled back

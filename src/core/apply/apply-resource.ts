@@ -3,13 +3,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
-import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
   assignRevision,
   deletedResponse,
@@ -18,7 +18,7 @@ import {
   prependDiagnostics,
   resolveId,
 } from "./apply-response.ts";
-import { applySkipped } from "./apply-skipped.ts";
+import { applySkipped } from "./apply-skipped-resource.ts";
 import { applyStep } from "./apply-step.ts";
 import { performOperations } from "./perform-operations.ts";
 import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";

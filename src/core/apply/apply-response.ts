@@ -1,7 +1,7 @@
 /** @module Builds the parts of an apply response that are the same for all resource types. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";

@@ -6,14 +6,13 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
-import { plainField, plainObject, withPlain } from "../object-conversion.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
@@ -26,6 +25,7 @@ import {
   type PrivateData,
 } from "../stored/private-data.ts";
 import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainField, plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import {
   assignRevision,
@@ -44,9 +44,9 @@ import {
   readBeforeApply,
   type StepApplyContext,
 } from "./converge.ts";
-import { listExplicitSettings, withAdvisorySettings } from "./kind-inputs.ts";
 import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
+import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
 
 /**
  * Creates or updates the file, package or other object that a step manages. If the resource type requires a lock, the

@@ -17,7 +17,7 @@ import type {
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
 import { applyWithRollback } from "../access/apply-with-rollback.ts";
-import { renewLogins } from "../access/renew-logins.ts";
+import { renewLogins } from "../access/reconnect-after-user-change.ts";
 import { unwrapSettled } from "../concurrency.ts";
 import {
   type HostOperationFailure,

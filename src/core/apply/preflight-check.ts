@@ -9,14 +9,14 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
-import { plainObject } from "../object-conversion.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { getSshBlock } from "./apply-response.ts";
 
 /**

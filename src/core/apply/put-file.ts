@@ -9,7 +9,7 @@ import {
   type Session,
 } from "../../host/ssh/index.ts";
 import type { PutOperation } from "../../resources/framework/operation.ts";
-import { loadLocalContent } from "./local-content.ts";
+import { loadLocalContent } from "./load-upload-files.ts";
 
 /** Options for pipelining an operation with other requests in the host's persistent shell. */
 export interface OperationPipelineOptions {

@@ -3,7 +3,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import {
@@ -11,7 +11,6 @@ import {
   withDeclaredMembers,
   withRemovableMembers,
 } from "../members/track-list-items.ts";
-import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
@@ -19,12 +18,13 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
-import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
 import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { waitForEarlierCommands } from "./still-running-commands.ts";
 import { verifyRemoval } from "./verify-object.ts";
 

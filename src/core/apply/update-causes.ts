@@ -5,8 +5,8 @@
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
-import { compareObjects } from "../../revision/object-comparison.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { compareObjects } from "../../revision/edits-and-drift.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";

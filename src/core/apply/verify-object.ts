@@ -5,7 +5,11 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
+import {
+  type Difference,
+  describeDifferences,
+  displayName,
+} from "../../resources/framework/drift-descriptions.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";

@@ -7,10 +7,10 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { HostError, HostErrorCode, SshLoginSettings } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { type ProviderSshSettings, resolveConfiguredLogin } from "./configured-login.ts";
+import { type ProviderSshSettings, resolveConfiguredLogin } from "./resolve-ssh-settings.ts";
 
 const titles: Readonly<Record<HostErrorCode, DiagnosticCodeAndSummary>> = {
   unreachable: { code: "host-unreachable", summary: "Host is unreachable" },

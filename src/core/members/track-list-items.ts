@@ -11,18 +11,18 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isSameSet } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { plainObject } from "../object-conversion.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The resource type and host whose list items, such as SSH keys, are being tracked. */
 export interface ListItemTrackingScope {

@@ -3,11 +3,11 @@
  * others that manage the same object, so conflict detection takes linear time.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
-import { valueKey } from "../../values/value-key.ts";
+import { valueKey } from "../../values/value-lookup-key.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";

@@ -7,15 +7,15 @@
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
-import { getFields, isEquivalentOnHost } from "../../revision/proposed-object.ts";
+import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { plainObject } from "../object-conversion.ts";
-import { removalDeletesData } from "./data-loss.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { removalDeletesData } from "./data-loss-warning.ts";
 import { type InstanceObjectIdentity, possibleIdentities } from "./object-identity.ts";
 import { getPathClaims, type PathRequirement } from "./path-conflicts.ts";
 import { isSkipped } from "./planned-instance.ts";

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { getFields, isEquivalentValue } from "../../revision/proposed-object.ts";
+import { getFields, isEquivalentValue } from "../../revision/proposed-new-state.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";

@@ -3,7 +3,7 @@
  * the host.
  */
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";

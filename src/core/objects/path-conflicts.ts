@@ -5,7 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey, type SshEndpoint } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";

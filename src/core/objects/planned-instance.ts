@@ -3,7 +3,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";

@@ -20,15 +20,18 @@ import {
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
-import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
+import {
+  getPlannedRemovals,
+  withAdvisorySettings,
+  withExplicitSettingsOnly,
+} from "../apply/resource-hook-inputs.ts";
 import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
-import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ObjectExistsRequest, ObjectExistsResponse } from "../provider.ts";
 import {
   getSession,
@@ -40,6 +43,7 @@ import { type AnyStepImplementation, belongsToInstance } from "../read/step-fact
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,

@@ -14,19 +14,18 @@ import {
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { withAdvisorySettings } from "../apply/kind-inputs.ts";
+import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
-import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
-import { readLocalTree } from "../read/local-tree.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
 import {
   decodePlanned,
@@ -36,6 +35,7 @@ import {
 } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { checkPlan } from "./plan-check.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 import { checkRemoval } from "./removal-check.ts";

@@ -8,20 +8,20 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { withRemovableMembers } from "../members/track-list-items.ts";
-import { plainObject } from "../object-conversion.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,

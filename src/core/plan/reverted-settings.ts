@@ -4,14 +4,14 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
 import { decide, type InstancePlanInput } from "../../revision/decide-instance-action.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getRootName } from "../../revision/object-comparison.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
-import { readLocalTree } from "../read/local-tree.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
 import { validateResource } from "../validate/validate.ts";
 import { planWithId } from "./plan-resource.ts";
 

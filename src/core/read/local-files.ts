@@ -9,7 +9,7 @@ import { checkConfiguredPath } from "../../platform/files/file-access-boundary.t
 import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
 
 /** Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../host/ssh/login/login-defaults.ts";
 import type { Session } from "../../host/ssh/session.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createMachineRegistry } from "./machine-registry.ts";

@@ -6,9 +6,9 @@ import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { performOperations } from "../apply/perform-operations.ts";
-import { plainObject, withPlain } from "../object-conversion.ts";
 import type { DataSourceReadRequest, DataSourceReadResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
 
 /**

@@ -8,17 +8,16 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import { describeDifferences } from "../../resources/framework/differences.ts";
+import { describeDifferences } from "../../resources/framework/drift-descriptions.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
-import { plainObject, withPlain } from "../object-conversion.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
   getSession,
@@ -36,6 +35,7 @@ import {
   rememberApplied,
 } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApplyContext } from "../apply/converge.ts";

@@ -3,7 +3,7 @@
  * The plugin protocol only passes the refreshed state to a plan, so this data is needed to distinguish configuration
  * changes from drift. Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
  */
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";

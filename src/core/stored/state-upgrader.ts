@@ -2,7 +2,7 @@
  * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
  * for all objects on a host, so it is parsed and validated only once.
  */
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { newJsonObject, readNextJson } from "../../values/json/json-text.ts";

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";

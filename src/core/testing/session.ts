@@ -1,5 +1,5 @@
 /** @module Provides a fake session that returns scripted responses and logs its requests, for use in tests. */
-import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../host/ssh/login/login-defaults.ts";
 import type { CommandResult, FileUploadRequest, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 

@@ -3,7 +3,7 @@
  * characters that would not reach the host unchanged. Unknown values are accepted.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { isElements, isEntries, isWhollyFinite } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";

@@ -5,7 +5,7 @@ import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
@@ -19,7 +19,7 @@ import {
   showValues,
 } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { plainObject } from "../object-conversion.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { findValueError } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");

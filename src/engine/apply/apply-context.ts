@@ -20,9 +20,9 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
 import { encodeInstance } from "../state/stored-object.ts";
+import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
+import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
-import type { ApplyTimePlan } from "./final-plan.ts";
-import type { ApplyOutcomeCollector } from "./outcome-counter.ts";
 
 export interface ApplyOptions {
   readonly loaded: LoadedConfiguration;

@@ -28,7 +28,7 @@ import {
   skipIfBlocked,
   storeInstance,
 } from "./apply-context.ts";
-import { type ApplyTimePlan, computeFinalPlan } from "./final-plan.ts";
+import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { skipUntriggeredHandler } from "./untriggered-handler.ts";
 

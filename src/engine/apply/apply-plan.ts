@@ -45,13 +45,13 @@ import {
   skipIfBlocked,
 } from "./apply-context.ts";
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
+import { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import { type ApplyTask, listEarlyDeletions } from "./apply-task.ts";
 import { applyStepBatch } from "./batching/apply-step-batch.ts";
 import { createServiceWatches } from "./batching/service-monitors.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { FailureTracker } from "./failure-tracker.ts";
-import { getCircuitFleet } from "./instance-partitions.ts";
-import { ApplyOutcomeCollector } from "./outcome-counter.ts";
+import { getCircuitFleet } from "./instance-scheduling-groups.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
 import { withLateReads } from "./retry-failed-reads.ts";

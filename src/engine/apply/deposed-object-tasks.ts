@@ -22,7 +22,7 @@ import {
   getCircuitFleet,
   getPartition,
   type InstanceSchedulingGroup,
-} from "./instance-partitions.ts";
+} from "./instance-scheduling-groups.ts";
 
 export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
   const { resources } = work.loaded;

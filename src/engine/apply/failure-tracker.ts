@@ -4,7 +4,7 @@
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { FailedInstanceLookup, type InstanceFailureRecord } from "./resource-failures.ts";
+import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class FailureTracker {

@@ -24,7 +24,7 @@ import {
   getPartition,
   type InstanceSchedulingGroup,
   listPartitions,
-} from "./instance-partitions.ts";
+} from "./instance-scheduling-groups.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);

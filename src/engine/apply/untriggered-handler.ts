@@ -7,7 +7,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
-import type { ApplyTimePlan } from "./final-plan.ts";
+import type { ApplyTimePlan } from "./apply-time-plan.ts";
 
 /**
  * Re-plans a handler during the apply, and skips it if none of the steps that notify it actually changed. A handler is

@@ -7,7 +7,7 @@ import type { Diagnostic, DiagnosticCallback } from "../../diagnostics/diagnosti
 import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
-import { appendFailingHosts, expressionErrorKey } from "./failing-hosts.ts";
+import { appendFailingHosts, expressionErrorKey } from "./add-hosts-to-errors.ts";
 
 interface CollectedDiagnostic {
   /**

@@ -19,10 +19,10 @@ import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { DiagnosticCollector } from "./diagnostic-collector.ts";
-import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
 import { withDirectLookups } from "./hosts/optimize-step-references.ts";
-import { withCallSettings } from "./modules/call-settings.ts";
+import { checkCircuitHosts } from "./hosts/validate-hosts-argument.ts";
 import { expandCall } from "./modules/expand-module-call.ts";
+import { withCallSettings } from "./modules/inherit-module-settings.ts";
 import {
   createRootModule,
   listCallers,

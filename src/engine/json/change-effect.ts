@@ -1,7 +1,7 @@
 /** @module Classifies a planned change by its effect on the host. */
 
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-object.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";

@@ -6,7 +6,7 @@ import { getPath, isElements, isEntries } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
 import type { Plan } from "../plan.ts";
-import { createRootEvaluator } from "../static-plan.ts";
+import { createRootEvaluator } from "../static-evaluation.ts";
 import { exactJson } from "./exact-json.ts";
 import { getProviderLogin } from "./resource-declarations.ts";
 import type { JsonObject, Snapshot } from "./snapshot.ts";

@@ -3,7 +3,7 @@
  * X4).
  */
 
-import { isChanging, withCauses } from "../../revision/dependency-causes.ts";
+import { isChanging, withCauses } from "../../revision/changes-caused-by-dependencies.ts";
 import type { DependencyChange } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";

@@ -36,7 +36,7 @@ import { createInstanceReporter, instanceLocation } from "./instance-diagnostics
 import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
-import { destroyPreventedError } from "./stored/plan-delete.ts";
+import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The evaluated configuration of one instance. */

@@ -15,7 +15,7 @@ import type { InstanceIdentity } from "../evaluate/resources/instance-identity.t
 import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
-import type { MovedInstance } from "./stored/moves.ts";
+import type { MovedInstance } from "./stored/moved-blocks.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The planned action for one instance, with all the data needed to apply it. */

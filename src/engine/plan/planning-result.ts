@@ -14,9 +14,9 @@ import type { InstanceExpansion } from "../evaluate/resources/instance-expansion
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
+import { findSharedObjects } from "./objects/retain-shared-objects.ts";
 import { retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
-import { findSharedObjects } from "./objects/shared-objects.ts";
-import { findUnselectedObjects } from "./objects/unselected-objects.ts";
+import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import {
   objectName,
@@ -25,7 +25,7 @@ import {
   toPlannedChange,
 } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
-import type { MovedInstancesByAddress } from "./stored/moves.ts";
+import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
 /** The result of planning: the plan that is shown to the user, and the internal data needed to apply it. */

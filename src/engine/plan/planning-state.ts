@@ -15,7 +15,7 @@ import type { ValueInterner } from "./objects/value-interner.ts";
 import type { EvaluatedInstanceConfig } from "./plan-instance.ts";
 import type { PlannedDataSourceRead, PlannedInstance } from "./planned-instance.ts";
 import type { ImportTargetsByAddress } from "./stored/imports.ts";
-import type { MovedInstancesByAddress } from "./stored/moves.ts";
+import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
 import type { NeverAppliedInstances } from "./unapplied-instances.ts";
 

@@ -17,7 +17,7 @@ import {
   deserializeValue,
   serializeDecision,
   serializeValue,
-} from "./serialize-decision.ts";
+} from "./serialize-planned-action.ts";
 
 /**
  * A provider response as stored in a saved plan. Values are encoded as base64 MessagePack that includes their types,

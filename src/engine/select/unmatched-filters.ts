@@ -11,7 +11,7 @@ import {
   hostAndGroupNames,
   unknownGroupsError,
   unknownNameError,
-} from "../evaluate/hosts/unknown-host.ts";
+} from "../evaluate/hosts/unmatched-filter-errors.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { stepAddressExample } from "../step-address.ts";
 import type { SelectableResource } from "./selectable-resources.ts";

@@ -7,7 +7,11 @@
 import { declareCheck } from "../../compiler/declare/check.ts";
 import { declareOutput } from "../../compiler/declare/locals-and-outputs.ts";
 import { declareModule } from "../../compiler/declare/module.ts";
-import { declareImport, declareMoved, declareRemoved } from "../../compiler/declare/moves.ts";
+import {
+  declareImport,
+  declareMoved,
+  declareRemoved,
+} from "../../compiler/declare/moved-removed-import-blocks.ts";
 import type { Configuration, Resource, VariableBlock } from "../../compiler/model.ts";
 import { readModuleSource } from "../../compiler/source/module-source.ts";
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";

@@ -8,7 +8,7 @@ import type { Provider } from "../../core/provider.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../host/ssh/login/login.ts";
-import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../host/ssh/login/login-defaults.ts";
 import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 import { factsKind, factsScript } from "../../resources/data/facts/facts.ts";

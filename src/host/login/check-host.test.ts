@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { toValidatorInput } from "../../compiler/hosts/validator-input.ts";
+import { toValidatorInput } from "../../compiler/hosts/ssh-validator-input.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createScope } from "../../lang/eval/scope.ts";
 import { parseTestExpression } from "../../lang/eval/testing.ts";
@@ -7,7 +7,7 @@ import { withMark } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkHost } from "./check-host.ts";
-import { loginInputFromValue, type UnvalidatedSshSettingValue } from "./login-input.ts";
+import { loginInputFromValue, type UnvalidatedSshSettingValue } from "./unvalidated-ssh-settings.ts";
 
 const scope = createScope({ unknown: unknownValue(dynamicType) });
 

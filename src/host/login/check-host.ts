@@ -12,9 +12,9 @@ import {
   missingAddressError,
   nameSettingError,
 } from "./host-problems.ts";
-import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
-import type { UnvalidatedSshAttribute, UnvalidatedSshSettingValue } from "./login-input.ts";
+import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-host-settings.ts";
 import { checkSshSetting, hostSettings } from "./setting-names.ts";
+import type { UnvalidatedSshAttribute, UnvalidatedSshSettingValue } from "./unvalidated-ssh-settings.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
 export type HostProblemReporter = (problem: Diagnostic, setting?: string) => void;

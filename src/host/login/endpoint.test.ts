@@ -8,7 +8,7 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { resolveLogin } from "../ssh/login/resolve-login.ts";
+import { resolveLogin } from "../ssh/login/login-defaults.ts";
 import { getHostIdentity, hasEndpointChanged } from "./endpoint.ts";
 
 const ssh = (address: string | Value, port: number | Value = nullValue(numberType)): Value =>

@@ -21,7 +21,7 @@ export {
   type UnvalidatedSshSettingValue,
   type UnvalidatedSshAttribute,
   loginInputFromValue,
-} from "./login-input.ts";
+} from "./unvalidated-ssh-settings.ts";
 export {
   invalidHostNameError,
   hostNamePattern,
@@ -42,13 +42,13 @@ export {
   type JumpHostSettingName,
   jumpPathSettings,
   warnOfRepeatedJumpHosts,
-} from "./jump-path.ts";
-export { getJumpPathKey } from "./jump-path-key.ts";
+} from "./jump-host-settings.ts";
+export { getJumpPathKey } from "./jump-host-route-key.ts";
 
 // SSH secrets, which are passed in the provider's `circuit_logins` map to keep them out of the state.
-export { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
-export { entryMember, entryNameSegments, formatEntryName } from "./circuit-login-key.ts";
-export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
+export { findCircuitLogin, missingEntryAdvice } from "./login-secrets-lookup.ts";
+export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets-map-key.ts";
+export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 
 // Merging of SSH settings, and identification of the host that they connect to.
 export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";

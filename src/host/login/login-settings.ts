@@ -5,7 +5,7 @@
 import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import { Unknown, type Value } from "../../values/value.ts";
 import type { Bastion, PartialLoginSettings, SshLoginSettings } from "../ssh/index.ts";
-import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
+import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-host-settings.ts";
 
 /**
  * Explains why the SSH settings are unusable, for example because the address is missing. `problem` is the message, in

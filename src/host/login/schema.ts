@@ -10,7 +10,7 @@ import {
   string,
 } from "../../values/schema/schema.ts";
 import { mapOf, stringType } from "../../values/type.ts";
-import { validateHostName, validateUserName } from "../shell/login-names.ts";
+import { validateHostName, validateUserName } from "../shell/validate-host-and-user.ts";
 
 /** Validates a duration in seconds, which must not be negative. */
 const checkSeconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");

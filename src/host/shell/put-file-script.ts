@@ -15,8 +15,8 @@ import {
 } from "./preserve-attributes.ts";
 import privateFileLibrary from "./private-file.sh";
 import type { PutFileRequest } from "./put-file-request.ts";
-import { renameOver } from "./rename-over.ts";
 import renameTemporary from "./rename-temporary.sh";
+import { renameOver } from "./replace-by-rename.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { registerFragment } from "./shared-script-fragments.ts";

@@ -6,16 +6,16 @@
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
+import { createReadBudget } from "./host-query-time-budget.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import {
   createRenewableLink,
   createServerState,
   type SharedSshdState,
 } from "./login/renewable-connection.ts";
-import { createReadBudget } from "./read-time-budget.ts";
 import type { CommandResult, RunCommandRequest, Session } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
-import { createOrphanTracker } from "./shell/orphan-tracker.ts";
+import { createOrphanTracker } from "./shell/orphaned-command-tracker.ts";
 import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand } from "./shell/run-command.ts";
 import type { ShellEnvironmentSetup } from "./shell/shell-command-lines.ts";

@@ -11,7 +11,7 @@ export {
 export { PipelineAbortedError, HostError, type HostErrorCode } from "./host-error.ts";
 export type { Bastion, SshLoginSettings } from "./login/login.ts";
 export type { LoginSettingsWarning } from "./transport/transport.ts";
-export { type PartialLoginSettings, resolveLogin } from "./login/resolve-login.ts";
+export { type PartialLoginSettings, resolveLogin } from "./login/login-defaults.ts";
 export type {
   SshReloginControl,
   NewFileUploadRequest,

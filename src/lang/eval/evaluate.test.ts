@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { typeText } from "../../values/format-type.ts";
 import { showValue } from "../../values/format-value.ts";
 import { withMark } from "../../values/marks.ts";
 import { dynamicType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
-import { typeText } from "../../values/type-text.ts";
 import {
   mapValue,
   nullValue,

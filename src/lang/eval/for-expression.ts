@@ -1,11 +1,11 @@
 /** @module Evaluates `for` expressions: `[for …]` and `{for …}`. */
 
 import { convert, isConversionError } from "../../values/convert.ts";
+import { friendlyTypeName } from "../../values/format-type.ts";
 import { withMarks } from "../../values/marks.ts";
 import { isElements, isEntries } from "../../values/nested-values.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { boolType, stringType } from "../../values/type.ts";
-import { friendlyTypeName } from "../../values/type-text.ts";
 import {
   isUnknown,
   numberValue,

@@ -5,9 +5,9 @@ import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import type { PluginLoadContext } from "../plugin-opt-in.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import type { GrpcRequestSender } from "../program/grpc-method-call.ts";
-import { resolvePinnedProgram } from "../program/pinning.ts";
+import { resolvePinnedProgram } from "../program/pin-checksums.ts";
 import { startBlockingPlugin } from "../program/synchronous-plugin-client.ts";
-import { createProgramKind } from "./executable-plugin-kind.ts";
+import { createProgramKind } from "./plugin-resource-type.ts";
 
 /**
  * Starts the named resource plug-ins concurrently and registers their resource types. Returns an error diagnostic if

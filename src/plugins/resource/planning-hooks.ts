@@ -12,7 +12,6 @@ import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { actions, service } from "./grpc-service.ts";
-import type { PluginResourceDeclaration } from "./kind-declaration.ts";
 import type { PluginResourceType } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
@@ -21,6 +20,7 @@ import type {
   Diagnostic as WireDiagnostic,
 } from "./resource.generated.ts";
 import { type PluginDeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
+import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
 
 export function createPlanningHooks(
   call: PluginMethodCaller,

@@ -12,10 +12,10 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { InvalidPluginResponseError, type PluginMethodCaller } from "./client.ts";
 import { type PluginJsonValue, service } from "./grpc-service.ts";
-import type { PluginResourceDeclaration } from "./kind-declaration.ts";
 import { encodeObject } from "./requests.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
 import { type PluginDeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
+import type { PluginResourceDeclaration } from "./validate-schema-response.ts";
 import { findMissingSecrets, fingerprint } from "./write-only-attributes.ts";
 
 export type PluginResourceType = StepKind<string, PluginJsonValue>;

@@ -4,7 +4,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
-import { getRootName } from "../../revision/object-comparison.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";

@@ -3,13 +3,13 @@
  * `InvalidPluginResponseError` for invalid input.
  */
 import { quoted } from "../../diagnostics/quote-names.ts";
+import { friendlyTypeName } from "../../values/format-type.ts";
 import { fromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
-import { friendlyTypeName } from "../../values/type-text.ts";
 import { InvalidPluginResponseError } from "./client.ts";
 
 /** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every resource type. */

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain-data.ts";
-import { hasUnknown } from "./plain-settings.ts";
+import { hasUnknown } from "./known-setting-values.ts";
 import {
   type Desired,
   type Ignored,

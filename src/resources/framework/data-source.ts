@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { definedMembers, HookArgumentsBuilder, withoutUndefined } from "./common-kind-properties.ts";
+import { definedMembers, HookArgumentsBuilder, withoutUndefined } from "./common-resource-type-fields.ts";
 import type { FactQuery } from "./fact-query.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";

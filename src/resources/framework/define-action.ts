@@ -1,7 +1,7 @@
 /** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
 import type { PlainObject } from "../../values/plain-data.ts";
-import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-kind-properties.ts";
+import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-resource-type-fields.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { Operation } from "./operation.ts";
 import { buildHostResourceSchema } from "./settings.ts";

@@ -15,8 +15,8 @@ import {
   HookArgumentsBuilder,
   KindDefinitionError,
   withoutUndefined,
-} from "./common-kind-properties.ts";
-import type { DriftDescriptionHooks } from "./differences.ts";
+} from "./common-resource-type-fields.ts";
+import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { StepKind } from "./kind.ts";
 import type { Refusal } from "./operation.ts";

@@ -4,7 +4,7 @@
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { stringList } from "../../values/schema/schema.ts";
-import { knownStrings } from "./plain-settings.ts";
+import { knownStrings } from "./known-setting-values.ts";
 import type { PlanDetail } from "./plan-display.ts";
 
 /**

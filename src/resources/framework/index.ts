@@ -87,8 +87,8 @@ export {
   observedValues,
   findUnmetSettings,
 } from "./compare-settings.ts";
-export { knownEntries, hasUnknown, knownSettings, knownStrings } from "./plain-settings.ts";
-export { runsWhenChanged } from "./run-condition.ts";
+export { knownEntries, hasUnknown, knownSettings, knownStrings } from "./known-setting-values.ts";
+export { runsWhenChanged } from "./rerun-condition.ts";
 export { nameImport, onRemove, onRemoveKeepByDefault, presence } from "./settings.ts";
 export { actionTriggers, runAgainOnTriggers, stepTriggers } from "./triggers.ts";
 export {
@@ -142,7 +142,7 @@ export { numberValue, Unknown } from "../../values/value.ts";
 
 // Queries, operations and shell scripts.
 export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
-export { reportSlowRead } from "../../host/shell/slow-read.ts";
+export { reportSlowRead } from "../../host/shell/slow-command-signal.ts";
 export {
   type CommandResponse,
   type CommandOperation,

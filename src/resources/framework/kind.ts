@@ -11,9 +11,9 @@ import type { ChangeContext, ChangeHookInput } from "../../revision/decide-insta
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import type { ManagedEntryTrackingHooks } from "../../values/schema/entry-tracking.ts";
+import type { ManagedEntryTrackingHooks } from "../../values/schema/managed-entry-tracking.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
-import type { DriftDescriptionHooks } from "./differences.ts";
+import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
 import type { FactQuery, FollowUpFactQuery, ReadResult } from "./fact-query.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation } from "./operation.ts";

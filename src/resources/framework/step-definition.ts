@@ -15,7 +15,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
-import type { Difference } from "./differences.ts";
+import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";

@@ -19,10 +19,10 @@ export {
   notMovedFunction,
   removeWithContents,
 } from "./directories/remove-tree.ts";
-export { changePinnedPath } from "./paths/change-pinned-path.ts";
+export { changePinnedPath } from "./paths/change-path-safely.ts";
 export { checkAbsolutePath, hostPath, printablePath, checkUnexpandedHome } from "./paths/checks.ts";
 export { buildContentsScript, maxContentsResponseBytes, parseContents } from "./paths/file-contents.ts";
-export { printPinnedFile } from "./paths/print-pinned-file.ts";
+export { printPinnedFile } from "./paths/read-file-safely.ts";
 export { pathConflictWarning, describePathConflict } from "./paths/path-conflict.ts";
 export { makeLink, removeLinkAt } from "./paths/make-link.ts";
 export {
@@ -32,7 +32,7 @@ export {
   checkSourcesOfFile,
   checkUserLinks,
 } from "./paths/input-ownership-checks.ts";
-export { buildOwnerAliasScript, hasDifferentOwnerNames, takeOwnerAliases } from "./paths/owner-names.ts";
+export { buildOwnerAliasScript, hasDifferentOwnerNames, takeOwnerAliases } from "./paths/owner-aliases.ts";
 export {
   buildPathsScript,
   type DanglingLink,
@@ -44,7 +44,7 @@ export {
 } from "./paths/path-facts.ts";
 export { chunkPaths } from "./paths/path-safety-scan.ts";
 export { removeFileAt } from "./paths/remove-file.ts";
-export { pathBatch } from "./paths/path-batch.ts";
+export { pathBatch } from "./paths/file-step-batching.ts";
 export {
   absolutePath,
   adjustMetadata,
@@ -106,7 +106,7 @@ export {
   warnAboutHardLinks,
   unsafeWrite,
   validate,
-} from "./paths/write-settings.ts";
+} from "./paths/file-write-settings.ts";
 
 // Helpers for reading and editing small text files.
 export {
@@ -190,7 +190,7 @@ export {
   findUsersByPrimaryGroup,
   findUserById,
 } from "./accounts/account-database.ts";
-export { findKeyPathLockout } from "./accounts/key-path-lockout.ts";
+export { findKeyPathLockout } from "./accounts/authorized-keys-lockout.ts";
 export {
   asAbsent,
   checkAccountId,
@@ -206,7 +206,7 @@ export { asOptional, spaceCheckThreshold } from "./requirements/check-requiremen
 export { programCheckFunctions, missingProgramError } from "./missing-programs.ts";
 
 // Helpers for configuration files, systemd and the state of the running system.
-export { buildCaseStatement } from "./case-statement.ts";
+export { buildCaseStatement } from "./shell-case-statement.ts";
 export {
   sharedFile,
   systemFile,
@@ -215,7 +215,11 @@ export {
   withEntry,
   withShellVariable,
 } from "./system/config-files.ts";
-export { detectInitSystem, detectPackageManager, detectRebootRequired } from "./system/detection.ts";
+export {
+  detectInitSystem,
+  detectPackageManager,
+  detectRebootRequired,
+} from "./system/host-detection-scripts.ts";
 export { memoizeParser, defineSystemQuery } from "./system/facts.ts";
 export {
   type FstabEntry,
@@ -246,7 +250,7 @@ export {
 export { canonicalHostName } from "../../host/shell/known-hosts-name.ts";
 export { cloneFile } from "../../host/shell/preserve-attributes.ts";
 export { produceFile } from "../../host/shell/put-file-script.ts";
-export { renameOver } from "../../host/shell/rename-over.ts";
+export { renameOver } from "../../host/shell/replace-by-rename.ts";
 export { fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
 export {
   sweep,
@@ -267,7 +271,7 @@ export {
 export { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 export { isBinary } from "../../diagnostics/terminal-text.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
-export { type Difference, describeEach, excerpt } from "./differences.ts";
+export { type Difference, describeEach, excerpt } from "./drift-descriptions.ts";
 export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";
 export {
   checkGlob,
@@ -280,7 +284,7 @@ export {
 } from "./regexp.ts";
 export { isSameSet, subtractStrings } from "./string-sets.ts";
 export { splitNonEmptyLines, splitWords } from "./tool-output.ts";
-export { getRootName } from "../../revision/object-comparison.ts";
+export { getRootName } from "../../revision/edits-and-drift.ts";
 export { formatContentPlaceholder, toContentPlaceholder } from "../../revision/content-placeholder.ts";
 export { BigFloat } from "../../values/big-float.ts";
 export {

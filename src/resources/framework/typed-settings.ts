@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { hasUnknown, knownStrings, type WithoutUnknowns } from "./plain-settings.ts";
+import { hasUnknown, knownStrings, type WithoutUnknowns } from "./known-setting-values.ts";
 
 /** The schemas of a resource type's settings and computed attributes, keyed by name. */
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };

@@ -9,11 +9,11 @@ import { createLaunchOptions, restrictEnvironment } from "../../plugins/program/
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { readManifest } from "../../plugins/program/plugin-process.ts";
 import { startBlockingPlugin } from "../../plugins/program/synchronous-plugin-client.ts";
-import { createProgramKind } from "../../plugins/resource/executable-plugin-kind.ts";
+import { createProgramKind } from "../../plugins/resource/plugin-resource-type.ts";
 import { addKind } from "../../resources/index.ts";
 import { useDemoHost } from "../testing/demo-test-host.ts";
+import { toContractProvider } from "../testing/engine-simulator.ts";
 import { createFixture } from "../testing/fixture.ts";
-import { toContractProvider } from "../testing/harness.ts";
 import { defineContractTests } from "../testing/lifecycle.ts";
 import { defineIdleTest, defineKillTests, defineMessageTests } from "./fault-tests.ts";
 import { PluginUnderTest } from "./plugin-under-test.ts";

@@ -10,8 +10,8 @@ import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { startBlockingPlugin } from "../../plugins/program/synchronous-plugin-client.ts";
 import { service } from "../../plugins/resource/grpc-service.ts";
 import { isNull } from "../../values/value.ts";
+import type { StoredInstance } from "../testing/engine-simulator.ts";
 import type { ContractTestFixture } from "../testing/fixture.ts";
-import type { StoredInstance } from "../testing/harness.ts";
 import type { PluginUnderTest, RecordedGrpcCall } from "./plugin-under-test.ts";
 import { expect, test } from "./runner.ts";
 

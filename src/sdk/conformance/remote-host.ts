@@ -8,8 +8,8 @@ import { quote } from "../../host/shell/script.ts";
 import { createSessionPool, type Session } from "../../host/ssh/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
+import { normalizeSettings } from "../testing/engine-simulator.ts";
 import type { ContractHost } from "../testing/fixture.ts";
-import { normalizeSettings } from "../testing/harness.ts";
 import { afterAll, beforeAll, expect } from "./runner.ts";
 
 /**

@@ -2,8 +2,8 @@
 import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
 import { isIdentifier } from "../../values/lexical-rules.ts";
+import { createPlaceholder, type ExpressionRenderer, expressions } from "./expression-placeholder.ts";
 import type { Expression, Reference } from "./input-types.ts";
-import { createPlaceholder, type ExpressionRenderer, expressions } from "./placeholder.ts";
 import { pathFromTarget } from "./synthesis-target.ts";
 import {
   checkInterpolationPositions,

@@ -6,7 +6,7 @@ import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { ConfigBlockConstruct } from "./block-construct.ts";
-import { expressions, hasPlaceholder } from "./placeholder.ts";
+import { expressions, hasPlaceholder } from "./expression-placeholder.ts";
 import { SynthesisError } from "./synthesis-target.ts";
 import { toHclTree } from "./to-hcl-expression.ts";
 

@@ -10,7 +10,7 @@ import { printExpression } from "../../lang/hcl/print/print.ts";
 import { forEachSubexpression, noBoundNames } from "../../lang/hcl/subexpressions.ts";
 import type { Expression, TemplatePart } from "../../lang/hcl/syntax-tree.ts";
 import { isIdentifier } from "../../values/lexical-rules.ts";
-import { expressions, getRenderer, hasPlaceholder, placeholderPattern } from "./placeholder.ts";
+import { expressions, getRenderer, hasPlaceholder, placeholderPattern } from "./expression-placeholder.ts";
 import { getTarget, SynthesisError } from "./synthesis-target.ts";
 
 /** Matches a CDK token that is encoded in a string. Source: `tokens/private/encoding.ts` in CDK Terrain and CDKTF. */

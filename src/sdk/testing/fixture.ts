@@ -3,7 +3,7 @@ import { beforeAll, expect } from "vitest";
 import type { ChangeReasonKind, Decision } from "../../revision/plan-decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { createDriver, type ProviderUnderTest } from "./harness.ts";
+import { createDriver, type ProviderUnderTest } from "./engine-simulator.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 
 /** A test host. Its shell access lets tests inspect and modify it without going through the provider. */

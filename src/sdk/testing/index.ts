@@ -10,7 +10,7 @@ import { addKind } from "../../resources/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ContractHost } from "./fixture.ts";
-import { toContractProvider } from "./harness.ts";
+import { toContractProvider } from "./engine-simulator.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import { defineContractTests as suite } from "./lifecycle.ts";
 

@@ -5,8 +5,8 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./engine-simulator.ts";
 import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
-import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./harness.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
   defineConfigurationTests,

@@ -8,8 +8,8 @@ import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
+import { normalizeSettings, type StoredInstance } from "./engine-simulator.ts";
 import { type ContractTestFixture, getAttribute } from "./fixture.ts";
-import { normalizeSettings, type StoredInstance } from "./harness.ts";
 
 export function defineUnknownValueTests(fixture: ContractTestFixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;

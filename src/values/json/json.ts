@@ -12,6 +12,7 @@ import {
   isConversionError,
   prependErrorStep,
 } from "../convert.ts";
+import { friendlyConstraintName } from "../format-type.ts";
 import { isElements, isEntries } from "../nested-values.ts";
 import type { PathStep } from "../path.ts";
 import { markedSet } from "../set.ts";
@@ -27,7 +28,6 @@ import {
   type Type,
   tupleOf,
 } from "../type.ts";
-import { friendlyConstraintName } from "../type-text.ts";
 import { boolValue, nullValue, numberValue, stringValue, Unknown, type Value } from "../value.ts";
 import { newJsonObject } from "./json-text.ts";
 import { isJsonArray, isJsonObject, type Json, type JsonObject } from "./json-tree.ts";

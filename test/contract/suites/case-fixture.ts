@@ -5,8 +5,12 @@
 import { expect } from "vitest";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { HostError, type Session, type SessionPool } from "../../../src/host/ssh/index.ts";
+import {
+  type AppliedInstance,
+  createDriver,
+  type StoredInstance,
+} from "../../../src/sdk/testing/engine-simulator.ts";
 import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
-import { type AppliedInstance, createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 

@@ -1,6 +1,6 @@
 /** @module Imports an object that is already in the desired state, and then applies its configuration. */
 import { expect } from "vitest";
-import { createDriver, toContractProvider } from "../../../src/sdk/testing/harness.ts";
+import { createDriver, toContractProvider } from "../../../src/sdk/testing/engine-simulator.ts";
 import { getPath } from "../../../src/values/nested-values.ts";
 import { at } from "../../../src/values/path.ts";
 import { contracts } from "../kinds.ts";

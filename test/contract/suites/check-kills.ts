@@ -6,7 +6,7 @@
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
 import { rollBackAbandonedChange } from "../../../src/host/shell/unconfirmed-change.ts";
-import { createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import { createDriver, type StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { isWhollyKnown, rebuild } from "../../../src/values/nested-values.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";

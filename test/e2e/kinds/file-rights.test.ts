@@ -1,6 +1,6 @@
 /** Tests `acl` and `capabilities` with the real tools. */
 import { beforeAll, describe, expect, test } from "vitest";
-import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";

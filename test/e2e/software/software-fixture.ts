@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
-import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";

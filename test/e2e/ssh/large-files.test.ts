@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { TransportName } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { Session, SessionPool, StreamedContent } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 

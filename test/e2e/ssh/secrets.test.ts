@@ -7,7 +7,7 @@ import { afterAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 

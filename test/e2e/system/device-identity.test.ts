@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";

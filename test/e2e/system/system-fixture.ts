@@ -1,7 +1,7 @@
 /** @module Shared helpers for testing the system kinds. */
 import { expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
-import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { createKindFixture } from "../kind-fixture.ts";

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { validateResource } from "../../../src/core/validate/validate.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { formatOptionsFile } from "../../../src/resources/system/kernel_module/files.ts";
+import { formatOptionsFile } from "../../../src/resources/system/kernel_module/config-files.ts";
 import { formatPath } from "../../../src/values/path.ts";
 import { fromPlain, type Plain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { type AttributeSchema, schemaType, showValues } from "../../../src/values/schema/schema.ts";

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 
 let host: DemoHost;

@@ -9,7 +9,7 @@ import type { AuthContext, Connection, ServerChannel } from "ssh2";
 import ssh2 from "ssh2";
 import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 
 /** The server's connection to a client under attack, after the key exchange. */
 export interface Victim {

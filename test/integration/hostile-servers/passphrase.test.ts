@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startHostileServer } from "./hostile-server.ts";
 import { createPassphrasePrompt } from "./passphrase-prompt.ts";

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { stderrAfterEof } from "./data-after-end.ts";
 import { dripsBeforeShell, dripsResponse } from "./dripping.ts";

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { createProvider } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
-import { createProgramKind } from "../../../src/plugins/resource/executable-plugin-kind.ts";
+import { createProgramKind } from "../../../src/plugins/resource/plugin-resource-type.ts";
 import { encodeChanges } from "../../../src/plugins/resource/requests.ts";
 import {
   fakeSchema,
@@ -12,8 +12,12 @@ import {
   type Request,
 } from "../../../src/plugins/resource/testing/fake-kind.ts";
 import { useDemoHost } from "../../../src/sdk/testing/demo-test-host.ts";
+import {
+  createDriver,
+  normalizeSettings,
+  type StoredInstance,
+} from "../../../src/sdk/testing/engine-simulator.ts";
 import { getAttribute } from "../../../src/sdk/testing/fixture.ts";
-import { createDriver, normalizeSettings, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";

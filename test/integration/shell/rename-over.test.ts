@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { renameOver } from "../../../src/host/shell/rename-over.ts";
+import { renameOver } from "../../../src/host/shell/replace-by-rename.ts";
 
 /** Acts like the mv of uutils 0.0.17 after a user has made rename(2) fail: it copies by name. */
 const copyingMv = `#!/bin/sh

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { stripShell } from "../../../scripts/shell-text.mjs";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { plainObject } from "../../../src/core/object-conversion.ts";
+import { plainObject } from "../../../src/core/terraform-value-conversion.ts";
 import { putNewScript } from "../../../src/host/shell/create-files-script.ts";
 import { putScript } from "../../../src/host/shell/put-file-script.ts";
 import { raw, Script } from "../../../src/host/shell/script.ts";
@@ -20,7 +20,7 @@ import {
   rollBackChange,
 } from "../../../src/host/shell/unconfirmed-change.ts";
 import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-prompt.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { listMarks } from "../../../src/host/ssh/shell/command-marker.ts";
@@ -31,7 +31,7 @@ import { isResponseError } from "../../../src/resources/framework/fact-query.ts"
 import type { Kind } from "../../../src/resources/framework/kind.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { useDemoHost } from "../../../src/sdk/testing/demo-test-host.ts";
-import { createDriver, normalizeSettings } from "../../../src/sdk/testing/harness.ts";
+import { createDriver, normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";

@@ -9,8 +9,8 @@ import {
   resolveAlgorithms,
   type SshAlgorithmCategory,
 } from "../../../src/host/ssh/config/algorithms.ts";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login-settings.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { weakAlgorithmWarnings } from "../../../src/host/ssh/transport/offered-algorithms.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-algorithms-"));

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { raw } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 

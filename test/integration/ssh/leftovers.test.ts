@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { parseMarks } from "../../../src/host/ssh/shell/command-marker.ts";

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { validateHostName, validateUserName } from "../../../src/host/shell/login-names.ts";
+import { validateHostName, validateUserName } from "../../../src/host/shell/validate-host-and-user.ts";
 
 const refusedBySsh = (...args: string[]): boolean =>
   /contains invalid characters/.test(

@@ -13,7 +13,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { fingerprint } from "../../../src/host/shell/ssh-keys.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 

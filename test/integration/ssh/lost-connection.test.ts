@@ -3,7 +3,7 @@ import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { CommandResult } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import type { FaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";

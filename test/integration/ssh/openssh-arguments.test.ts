@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login-settings.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { opensshArguments } from "../../../src/host/ssh/transport/openssh-arguments.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-openssh-arguments-"));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createPutNewJob, parsePutResult } from "../../../src/host/ssh/files/put-file.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { FileUploadResult, NewFileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createRequestPipeline } from "../../../src/host/ssh/shell/request-pipeline.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";

@@ -11,7 +11,7 @@ import {
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { FileUploadRequest } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";

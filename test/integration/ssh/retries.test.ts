@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, test, vi } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { createOpensshTransport } from "../../../src/host/ssh/transport/openssh-transport.ts";
 import { canRetry, retryDelay, wasRefused } from "../../../src/host/ssh/transport/retries.ts";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { RunCommandRequest, Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startBareHost } from "../../../src/host/ssh/testing/bare-host.ts";

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lookUpHostConfig } from "../../../src/host/ssh/config/config-lookup.ts";
-import type { EffectiveLoginSettings } from "../../../src/host/ssh/config/effective-login.ts";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../../../src/host/ssh/config/effective-login-settings.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login-settings.ts";
 import { isKeyword } from "../../../src/host/ssh/config/keywords.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 
 let directory: string;
 beforeAll(() => {

@@ -2,7 +2,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, it } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
-import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
+import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { describeTransportContract } from "../../../src/host/ssh/testing/transport-contract.ts";
 import { createSsh2Transport } from "../../../src/host/ssh/transport/ssh2-transport.ts";

@@ -1,9 +1,9 @@
 /** @module Renders the expected and actual values of a drifted resource in a drift report. */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { displayName } from "../../../resources/framework/differences.ts";
+import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { kinds } from "../../../resources/index.ts";
 import { isContentPlaceholder } from "../../../revision/content-placeholder.ts";
-import { getRootName } from "../../../revision/object-comparison.ts";
+import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { PropertyChange } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
@@ -11,10 +11,10 @@ import { type AttributeSchema, isConfigurable } from "../../../values/schema/sch
 import type { Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { formatSingleLine } from "../value-lines.ts";
-import { formatContentSize } from "./content-size.ts";
-import { describeHostDifferences, differenceLines } from "./host-differences.ts";
+import { describeHostDifferences, differenceLines } from "./drift-descriptions.ts";
+import { formatContentSize } from "./hidden-content-summary.ts";
 import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
-import { isHash, renderSecretDrift } from "./unstored-differences.ts";
+import { isHash, renderSecretDrift } from "./write-only-and-file-diffs.ts";
 
 type AttributeSchemasByName = Readonly<Record<string, AttributeSchema>>;
 

@@ -5,7 +5,7 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
-import { displayName } from "../../../resources/framework/differences.ts";
+import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
@@ -16,8 +16,7 @@ import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
-import { differenceLines, findRevertedDifferences } from "./host-differences.ts";
-import { toRedactedObject } from "./object-title.ts";
+import { differenceLines, findRevertedDifferences } from "./drift-descriptions.ts";
 import {
   asString,
   formatCompactValue,
@@ -29,7 +28,8 @@ import {
   textLines,
 } from "./setting-lines.ts";
 import { renderSourceFileDiff } from "./source-file-diff.ts";
-import { isWithheldByImport, renderUnstoredDifferences } from "./unstored-differences.ts";
+import { toRedactedObject } from "./step-title.ts";
+import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-file-diffs.ts";
 
 /**
  * The meta-arguments and bookkeeping attributes that are left out of diffs, because they do not describe anything on

@@ -10,12 +10,12 @@ import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
-import { type InstanceDisplayStatus, stateAppearances } from "./display-states.ts";
-import { remainingSideEffects } from "./host-differences.ts";
-import { objectTitle } from "./object-title.ts";
-import { createRemovedTriggerFinder } from "./removed-triggers.ts";
-import { type ActionVerbTense, describeRowAction } from "./row-action.ts";
+import { createRemovedTriggerFinder } from "./deleted-notifying-steps.ts";
+import { remainingSideEffects } from "./drift-descriptions.ts";
+import { type ActionVerbTense, describeRowAction } from "./planned-action-text.ts";
 import { renderRowBody } from "./row-diff-lines.ts";
+import { type InstanceDisplayStatus, stateAppearances } from "./status-labels.ts";
+import { objectTitle } from "./step-title.ts";
 
 /** The information that a plan or report displays for one instance. */
 export interface InstanceDisplayDetails {

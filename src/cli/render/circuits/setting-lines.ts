@@ -12,7 +12,7 @@ import { isHiddenLine, line, type PlanOutputLine } from "../plan-line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
+import { describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
 
 /** The number of lines of new content that are shown without `-expand`. */
 const maxPreviewLines = 6;

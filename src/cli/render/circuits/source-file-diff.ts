@@ -8,9 +8,9 @@ import { containsAnyMark } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { getEntries } from "../value-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
+import { describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
 import { nullToUndefined, renderTextChange } from "./setting-lines.ts";
-import { isWithheldByImport } from "./unstored-differences.ts";
+import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
 /**
  * Returns the diff for a file that is copied from a local `source`, or undefined if the plan does not include the

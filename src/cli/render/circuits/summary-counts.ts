@@ -9,8 +9,8 @@ import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import type { AppliedChangeResult } from "./apply-results.ts";
-import { plannedLabel, stateAppearances } from "./display-states.ts";
-import { describeCoverage } from "./run-scope.ts";
+import { plannedLabel, stateAppearances } from "./status-labels.ts";
+import { describeCoverage } from "./targeting-and-rollout-lines.ts";
 
 /** The change types that are counted separately in the summary line, in display order. */
 const countedEffects: readonly ChangeEffect[] = [

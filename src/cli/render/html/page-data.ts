@@ -5,13 +5,6 @@
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import {
-  type InstanceDisplayStatus,
-  plannedLabel,
-  type StatusAppearance,
-  stateAppearances,
-} from "../circuits/display-states.ts";
-import { objectTitle } from "../circuits/object-title.ts";
-import {
   createRowNamer,
   type DescribedInstanceList,
   formatHostTally,
@@ -19,6 +12,13 @@ import {
   getVariantKey,
   type InstanceDisplayDetails,
 } from "../circuits/row-grouping.ts";
+import {
+  type InstanceDisplayStatus,
+  plannedLabel,
+  type StatusAppearance,
+  stateAppearances,
+} from "../circuits/status-labels.ts";
+import { objectTitle } from "../circuits/step-title.ts";
 import { lineText } from "../plan-line.ts";
 
 export interface HtmlReportData {

@@ -10,7 +10,7 @@ import {
   escapeCiCommandsInJson,
   sanitizeText,
 } from "../../../diagnostics/terminal-text.ts";
-import { renderSections } from "../circuits/circuit-sections.ts";
+import { renderSections } from "../circuits/plan-sections.ts";
 import { diagnosticAppendices, plainStyle, type ReportAppendix, type RunReport } from "../report.ts";
 import circuitStyle from "./page/circuit.css?raw" with { type: "text" };
 import pageStyle from "./page/page.css?raw" with { type: "text" };

@@ -8,13 +8,13 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { stateAppearances } from "../circuits/display-states.ts";
 import {
   type CircuitPlanSection,
   groupIntoSections,
   type PlanStepRow,
   type RowDiffVariant,
 } from "../circuits/row-grouping.ts";
+import { stateAppearances } from "../circuits/status-labels.ts";
 import { lineText, type PlanOutputLine } from "../plan-line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";

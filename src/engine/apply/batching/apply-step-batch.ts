@@ -15,7 +15,7 @@ import {
 } from "../apply-context.ts";
 import { buildApplyRequest, handleApplyResponse, resolveCurrentSelf } from "../apply-instance.ts";
 import type { StepBatchTask } from "../apply-task.ts";
-import { type ApplyTimePlan, reuseOriginalPlan } from "../final-plan.ts";
+import { type ApplyTimePlan, reuseOriginalPlan } from "../apply-time-plan.ts";
 
 /**
  * The maximum number of instances per request to a host. A small batch keeps Ctrl-C responsive, and limits the number

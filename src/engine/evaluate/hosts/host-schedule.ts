@@ -17,7 +17,7 @@ import type { Plan } from "../../plan.ts";
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import { matchesHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
-import { checkHostPattern } from "./unknown-host.ts";
+import { checkHostPattern } from "./unmatched-filter-errors.ts";
 
 /**
  * Describes how a `circuit` block's steps are rolled out: the batches of hosts, the execution order and the failure

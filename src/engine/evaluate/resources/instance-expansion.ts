@@ -8,11 +8,11 @@ import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { InstanceKey, StepInstanceKeyParts } from "../../../values/address.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
+import { friendlyTypeName } from "../../../values/format-type.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { dynamicType, numberType, stringType } from "../../../values/type.ts";
-import { friendlyTypeName } from "../../../values/type-text.ts";
 import {
   isMarked,
   isUnknown,

@@ -3,7 +3,11 @@
  * (rule X4). Only instances that the configuration references are considered.
  */
 
-import { type InstanceReferences, isChanging, withCauses } from "../../../revision/dependency-causes.ts";
+import {
+  type InstanceReferences,
+  isChanging,
+  withCauses,
+} from "../../../revision/changes-caused-by-dependencies.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "./instance-identities.ts";
 

@@ -17,8 +17,8 @@ import {
   type SharedEngineCommandSettings,
 } from "../run/plan-and-apply.ts";
 import { noChangeDecision } from "./change-reasons.ts";
-import { loadEngineInventory } from "./engine-inventory.ts";
 import { createSubjectResolver } from "./instance-identities.ts";
+import { loadEngineInventory } from "./resolve-host-groups.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
 import { buildTargets, type TargetAddresses } from "./targets.ts";
 

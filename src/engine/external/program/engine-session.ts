@@ -12,12 +12,12 @@ import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
 import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { readStateText } from "../state/external-state.ts";
-import type { ImportSshLookupInput } from "../state/import-logins.ts";
+import type { ImportSshLookupInput } from "../state/import-ssh-settings.ts";
+import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
-import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
+import { createProgramRunner, type EngineCommandRunner } from "./engine-command-runner.ts";
 import { type EngineExecutable, findProgram } from "./engine-executable.ts";
 import { initialise, needsInitialising } from "./prepare-working-directory.ts";
-import { createProgramRunner, type EngineCommandRunner } from "./program-runner.ts";
 
 export interface EngineSessionOptions {
   /** The engine to run: `tofu`, `terraform` or the path of either program. */

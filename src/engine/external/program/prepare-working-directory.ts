@@ -7,7 +7,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
 import { mergeJournal } from "../state/external-state.ts";
-import type { EngineCommandRunner } from "./program-runner.ts";
+import type { EngineCommandRunner } from "./engine-command-runner.ts";
 
 const provider = { schema: providerSchema };
 

@@ -14,9 +14,9 @@ import {
 } from "../../../core/index.ts";
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
-import { type ImportSshLookupInput, withImportLogins } from "../state/import-logins.ts";
+import { type ImportSshLookupInput, withImportLogins } from "../state/import-ssh-settings.ts";
+import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
 import { type ExtraDiagnosticFieldsLookup, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderSideChannel } from "./provider-side-channel.ts";

@@ -12,8 +12,8 @@ import { fromPlain } from "../../../values/plain-data.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
+import type { RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { RefreshSshResolverFactory } from "../state/stored-logins.ts";
 import { withPrefetch } from "./prefetch.ts";
 
 const type = "conn3x_file";

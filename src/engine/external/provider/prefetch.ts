@@ -7,10 +7,10 @@
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
-import { valueKey } from "../../../values/value-key.ts";
+import { valueKey } from "../../../values/value-lookup-key.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
+import type { ConfiguredSshOverride, RefreshSshResolverFactory } from "../state/instance-ssh-settings.ts";
 import type { EngineStateInstance } from "../state/state-instances.ts";
-import type { ConfiguredSshOverride, RefreshSshResolverFactory } from "../state/stored-logins.ts";
 
 /**
  * Wraps a provider so that the first read for a host also prefetches every other resource on that host.

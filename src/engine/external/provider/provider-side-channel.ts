@@ -20,14 +20,14 @@ import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import { valueKey } from "../../../values/value-key.ts";
+import { valueKey } from "../../../values/value-lookup-key.ts";
 import type { PlannedChange } from "../../plan.ts";
 import {
   deserializeDecision,
   type SerializedPlannedAction,
   serializeDecision,
-} from "../../saved/serialize-decision.ts";
-import { createSecretObjects } from "../plan/secret-objects.ts";
+} from "../../saved/serialize-planned-action.ts";
+import { createSecretObjects } from "../plan/sensitive-instances.ts";
 
 /**
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries

@@ -13,7 +13,7 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { ApplyOutcome, FailedInstance } from "../../apply-outcome.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { StreamedCommandResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 
 /**
  * Counts the completed changes of an apply, and lists the changes that failed or were not done.

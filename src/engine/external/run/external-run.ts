@@ -10,31 +10,31 @@ import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
-import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
+import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
-import { loadEngineInventory } from "../plan/engine-inventory.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { findPlanConflicts } from "../plan/plan-conflicts.ts";
+import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
   checkUnselectedRemovals,
   listUnselectedInstances,
   type ResolvedTargetSelection,
   resolveSelection,
 } from "../plan/resolve-selection.ts";
-import { keepSharedObjects } from "../plan/shared-objects.ts";
+import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { lazyKnownConfiguration, type StaticallyKnownConfiguration } from "../plan/static-configuration.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
 import { type EngineSession, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { createImportSource, type ImportSshLookupInput } from "../state/import-logins.ts";
+import { createImportSource, type ImportSshLookupInput } from "../state/import-ssh-settings.ts";
+import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { handleGoneHosts } from "../state/removed-hosts.ts";
-import { createReadLoginResolver } from "../state/stored-logins.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import {
   convertEnginePlan,

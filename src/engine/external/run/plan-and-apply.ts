@@ -18,12 +18,15 @@ import type { RunFilterOptions } from "../../select/selection-options.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/instance-identities.ts";
 import { selectPlanFields } from "../plan/plan-metadata.ts";
+import type { EngineCommandRunner, StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
 import type { EngineSessionOptions } from "../program/engine-session.ts";
-import type { EngineCommandRunner, StreamedCommandResult } from "../program/program-runner.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { createStoredLoginResolver, type InstanceSshSettingsResolver } from "../state/stored-logins.ts";
+import {
+  createStoredLoginResolver,
+  type InstanceSshSettingsResolver,
+} from "../state/instance-ssh-settings.ts";
 
 /** The options for one invocation of the engine's `plan`. */
 export interface EnginePlanOptions {

@@ -3,7 +3,7 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstancePlanAction } from "../../../revision/plan-decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { StreamedCommandResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import type { RolloutStage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";

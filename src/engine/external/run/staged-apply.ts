@@ -8,7 +8,7 @@ import { type Event, type EventSink, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../plan/instance-identities.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
-import type { StreamedCommandResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
 import {
   checkAgainstApprovedPlan,

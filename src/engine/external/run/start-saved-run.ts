@@ -1,10 +1,10 @@
 /** @module Starts a run that applies a saved plan file without planning again. */
 
-import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
+import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
-import { keepSharedObjects } from "../plan/shared-objects.ts";
+import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";

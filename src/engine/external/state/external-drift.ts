@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
-import { valueKey } from "../../../values/value-key.ts";
+import { valueKey } from "../../../values/value-lookup-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
@@ -29,12 +29,12 @@ import { writeCompiledFiles } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { runEnginePlan, type SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
 import { findBackendWithJournal, readStateText } from "./external-state.ts";
-import { type EngineStateInstance, parseStateInstances } from "./state-instances.ts";
 import {
   createMoveResolver,
   createReadLoginResolver,
   type RefreshSshResolverFactory,
-} from "./stored-logins.ts";
+} from "./instance-ssh-settings.ts";
+import { type EngineStateInstance, parseStateInstances } from "./state-instances.ts";
 
 /**
  * The options for drift detection. Filters such as `-limit` restrict it to the matching instances and their

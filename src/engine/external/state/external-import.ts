@@ -16,7 +16,7 @@ import { type EngineSessionOptions, openSession } from "../program/engine-sessio
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { type SharedEngineCommandSettings, variableArguments } from "../run/plan-and-apply.ts";
-import { createImportSource } from "./import-logins.ts";
+import { createImportSource } from "./import-ssh-settings.ts";
 
 export interface ExternalImportOptions
   extends EngineSessionOptions,

@@ -22,7 +22,7 @@ import { createSubjectResolver } from "../plan/instance-identities.ts";
 import { selectPlanFields } from "../plan/plan-metadata.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
-import type { StreamedCommandResult } from "../program/program-runner.ts";
+import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createJsonOutputParser } from "../run/json-output-parser.ts";
 

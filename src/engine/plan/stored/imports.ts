@@ -41,7 +41,7 @@ import {
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import { MutableState, type StateInstance } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
-import { createLoginLookup, type SshSettingsLookup } from "../logins.ts";
+import { createLoginLookup, type SshSettingsLookup } from "../ssh-settings-lookup.ts";
 
 /** An existing object to import, and the instance that will manage it. */
 export interface ImportTarget {

@@ -3,7 +3,7 @@
  * refresh drops deleted objects from the state, so without this a deleted file would no longer show up as drift after
  * one refresh.
  */
-import { getFields } from "../../../revision/proposed-object.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";

@@ -10,11 +10,11 @@ import type { InstanceIdentity } from "../../evaluate/resources/instance-identit
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
-import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./declared-removals.ts";
 import { sortForDestroy } from "./destroy-order.ts";
-import { planDelete } from "./plan-delete.ts";
+import { planDelete } from "./plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./refresh.ts";
 import { instanceRemovalReason, resourceRemovalReason } from "./removal-reason.ts";
+import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./removed-blocks.ts";
 
 /**
  * Plans the deletion of objects that are no longer needed, including deposed objects. Objects that options such as

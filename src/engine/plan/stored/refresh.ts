@@ -31,8 +31,8 @@ import type { StateInstance, StateResource } from "../../state/state.ts";
 import { encodeInstance } from "../../state/stored-object.ts";
 import { createHostLimiter, type HostConcurrencyLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
-import type { SshSettingsLookup } from "../logins.ts";
 import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
+import type { SshSettingsLookup } from "../ssh-settings-lookup.ts";
 import { previousEndpoint } from "./host-address-changes.ts";
 import type { ImportTargetsByAddress } from "./imports.ts";
 

@@ -11,8 +11,8 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type InstanceAddress, parseAddress } from "../../../values/address.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlannerWorkingState } from "../planning-state.ts";
-import { collectRemovedBlocks, matchesRemovedBlock } from "./declared-removals.ts";
-import { collectMovedBlocks, type DeclaredMovedBlock, isMovedFrom, isMovedTo } from "./moves.ts";
+import { collectMovedBlocks, type DeclaredMovedBlock, isMovedFrom, isMovedTo } from "./moved-blocks.ts";
+import { collectRemovedBlocks, matchesRemovedBlock } from "./removed-blocks.ts";
 
 /**
  * Returns one error for each `moved` or `removed` block whose `from` address is still in the configuration. The error

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
 import { DisplayableError } from "../../../diagnostics/internal-error.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 
 /** The timeout for listing an agent's keys. It does not apply to signing, for which the agent may prompt the user. */

@@ -7,7 +7,7 @@ import type {
   SignCallback,
   SigningRequestOptions,
 } from "ssh2";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { printableExcerpt } from "../host-error.ts";
 import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 

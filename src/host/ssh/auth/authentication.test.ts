@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { loadEffectiveLogin } from "../config/effective-login.ts";
-import { resolveLogin } from "../login/resolve-login.ts";
+import { loadEffectiveLogin } from "../config/effective-login-settings.ts";
+import { resolveLogin } from "../login/login-defaults.ts";
 import { createAuthentication } from "./authentication.ts";
 
 /** Returns the advice for a failed login with an agent that cannot be contacted. */

@@ -5,7 +5,7 @@
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import type { HostError } from "../host-error.ts";
 import { UnusableKeyFileError } from "../host-error.ts";
 import { type CachingSshAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";

@@ -9,7 +9,7 @@ import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/fi
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { readText } from "../read-local-file.ts";

@@ -4,10 +4,10 @@ import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError, UnusableKeyFileError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { expandHome } from "../login/resolve-login.ts";
+import { expandHome } from "../login/login-defaults.ts";
 import { readText } from "../read-local-file.ts";
 
 /** A decrypted private key, with a label that identifies it in error messages. */

@@ -3,7 +3,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
-import { expandHome } from "../login/resolve-login.ts";
+import { expandHome } from "../login/login-defaults.ts";
 import { readText } from "../read-local-file.ts";
 import { parseConfig, type SshConfigDirective, UnclosedQuoteError } from "./config-lines.ts";
 import { expandIncludePattern } from "./include-files.ts";

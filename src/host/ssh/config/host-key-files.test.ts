@@ -3,8 +3,8 @@ import { tmpdir, userInfo } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
-import { resolveLogin } from "../login/resolve-login.ts";
-import { loadEffectiveLogin } from "./effective-login.ts";
+import { resolveLogin } from "../login/login-defaults.ts";
+import { loadEffectiveLogin } from "./effective-login-settings.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-host-key-files-"));
 afterAll(() => rmSync(directory, { recursive: true }));

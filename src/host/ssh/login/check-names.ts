@@ -2,7 +2,7 @@
  * @module Rejects host and user names that could be interpreted as command-line options or shell syntax. The checks
  * apply whether the name comes from the configuration, an `ssh_config` file or the state file.
  */
-import { validateHostName, validateUserName } from "../../shell/login-names.ts";
+import { validateHostName, validateUserName } from "../../shell/validate-host-and-user.ts";
 import { HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "./login.ts";
 

@@ -2,7 +2,7 @@
  * @module Manages an SSH connection that can be replaced safely, for example after sshd is reconfigured. The old
  * connection stays open until a new login has succeeded.
  */
-import type { HostQueryTimeBudget } from "../read-time-budget.ts";
+import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { CommandResult, SshReloginControl } from "../session.ts";
 import { createRequestQueue } from "../shell/request-queue.ts";
 import {

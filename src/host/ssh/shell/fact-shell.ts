@@ -11,8 +11,8 @@ import {
   TerminalRequiredError,
   withStarted,
 } from "../host-error.ts";
+import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import type { HostQueryTimeBudget } from "../read-time-budget.ts";
 import { type CommandResult, maxResponseBytes } from "../session.ts";
 import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";

@@ -22,7 +22,7 @@ export interface ShellResultCallbacks {
   started(id: number): void;
   /**
    * Called when the running script signals that it is starting a slow operation and needs a longer timeout (see
-   * `src/host/shell/slow-read.ts`).
+   * `src/host/shell/slow-command-signal.ts`).
    */
   isSlow?(): void;
   completed(id: number, result: CommandResult): void;

@@ -5,7 +5,7 @@
  */
 
 import { quote } from "../../shell/script.ts";
-import { slowReadFunction } from "../../shell/slow-read.ts";
+import { slowReadFunction } from "../../shell/slow-command-signal.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { markVariable } from "./command-marker.ts";
 import { guardWithPipeline, type RequestPipelinePosition } from "./request-pipeline.ts";

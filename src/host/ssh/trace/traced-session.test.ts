@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
-import { resolveLogin } from "../login/resolve-login.ts";
+import { resolveLogin } from "../login/login-defaults.ts";
 import type { CommandResult } from "../session.ts";
 import { createSessionPool } from "../session-pool.ts";
 import { noAccess } from "../testing/no-access.ts";

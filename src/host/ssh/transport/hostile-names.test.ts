@@ -6,7 +6,7 @@ import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { script } from "../../shell/script.ts";
 import type { HostError } from "../host-error.ts";
 import type { SshLoginSettings, TransportName } from "../login/login.ts";
-import { resolveLogin } from "../login/resolve-login.ts";
+import { resolveLogin } from "../login/login-defaults.ts";
 import { createSessionPool } from "../session-pool.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-names-"));

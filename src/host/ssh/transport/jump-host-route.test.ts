@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SshLoginSettings } from "../login/login.ts";
-import { resolveLogin } from "../login/resolve-login.ts";
+import { resolveLogin } from "../login/login-defaults.ts";
 import { type JumpHostRoute, resolveJumpPath } from "./jump-host-route.ts";
 
 let directory: string;

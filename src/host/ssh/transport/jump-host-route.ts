@@ -2,8 +2,8 @@
  * @module Resolves the route to a host: direct, through a proxy command, or through jump hosts that each have their own
  * configuration.
  */
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
-import { loadEffectiveLogin } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
+import { loadEffectiveLogin } from "../config/effective-login-settings.ts";
 import { HostError } from "../host-error.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, SshLoginSettings } from "../login/login.ts";

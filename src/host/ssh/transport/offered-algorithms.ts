@@ -7,7 +7,7 @@ import {
   type SshAlgorithmCategory,
   toSettingName,
 } from "../config/algorithms.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError } from "../host-error.ts";
 
 /**

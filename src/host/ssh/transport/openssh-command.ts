@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { writeFile } from "../../../platform/files/write.ts";
 import { quote } from "../../shell/script.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
-import { loadEffectiveLogin } from "../config/effective-login.ts";
+import { loadEffectiveLogin } from "../config/effective-login-settings.ts";
 import { HostError } from "../host-error.ts";
 import type { Bastion, SshLoginSettings } from "../login/login.ts";
+import type { DedicatedSshAgentPool, SshAgentLease } from "./dedicated-ssh-agent.ts";
 import { jumpHostLogin, listJumpHosts } from "./jump-host-route.ts";
 import { weakAlgorithmWarnings } from "./offered-algorithms.ts";
 import { opensshArguments } from "./openssh-arguments.ts";
 import { askpassEnvironment, hasAskpassSecret, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";
-import type { DedicatedSshAgentPool, SshAgentLease } from "./private-agent.ts";
 
 export interface OpensshCommand {
   /** The arguments of the `ssh` process for the target host, excluding the address. */

@@ -11,14 +11,14 @@ import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts"
 import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import { type EffectiveLoginSettings, loadEffectiveLogin } from "../config/effective-login.ts";
+import { type EffectiveLoginSettings, loadEffectiveLogin } from "../config/effective-login-settings.ts";
 import { HostError, printableExcerpt, tailAtWordBoundary, unresponsiveHostAdvice } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
+import { createPrivateAgentPool } from "./dedicated-ssh-agent.ts";
 import { type OpensshCredentialHelpers, prepareOpensshCommand } from "./openssh-command.ts";
 import { checkKeyRecorded, classifyTransientFailure, opensshError } from "./openssh-errors.ts";
-import { createPrivateAgentPool } from "./private-agent.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import { canRetry, retryDelay, withAttemptCount } from "./retries.ts";
 import type { ChannelEvents, Connection, LoginSettingsWarning, Transport } from "./transport.ts";

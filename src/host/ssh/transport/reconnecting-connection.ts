@@ -1,8 +1,8 @@
 /** @module Manages the SSH connection to a host. The connection is opened on first use, and reopened if it is lost. */
 import { needsDialogue } from "../auth/become-prompt.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
+import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import type { HostQueryTimeBudget } from "../read-time-budget.ts";
 import type { ChannelPool } from "../shell/channel-pool.ts";
 import { createChannelPool } from "../shell/channel-pool.ts";
 import type { FactShell, PersistentShellRequest } from "../shell/fact-shell.ts";

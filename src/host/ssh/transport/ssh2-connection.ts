@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
   type BufferedStream,

@@ -1,6 +1,6 @@
 /** @module Translates failures of an `ssh2` login attempt into errors for the user. */
 import type { AuthenticationState } from "../auth/authentication.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { algorithmMismatchError } from "./offered-algorithms.ts";

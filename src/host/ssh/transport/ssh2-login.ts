@@ -9,7 +9,7 @@ import { createAuthentication } from "../auth/authentication.ts";
 import type { HostKeyVerifier } from "../auth/host-key.ts";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
 import { type NegotiatedAlgorithms, offeredAlgorithms, weakAlgorithmWarnings } from "./offered-algorithms.ts";

@@ -5,7 +5,7 @@ import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { keyTypeRounds } from "../auth/host-key.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLoginSettings } from "../config/effective-login.ts";
+import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { HostError, programRefusedError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";

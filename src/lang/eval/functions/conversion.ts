@@ -1,5 +1,6 @@
 /** @module Implements the type conversion functions, such as `tostring` and `tolist`. */
 import { convert, isConversionError } from "../../../values/convert.ts";
+import { friendlyConstraintName, friendlyTypeName } from "../../../values/format-type.ts";
 import { withMarks } from "../../../values/marks.ts";
 import {
   boolType,
@@ -11,7 +12,6 @@ import {
   stringType,
   type Type,
 } from "../../../values/type.ts";
-import { friendlyConstraintName, friendlyTypeName } from "../../../values/type-text.ts";
 import { isUnknown, nullValue, unknownValue, type Value } from "../../../values/value.ts";
 import { type EagerFunction, functionError, isFunctionError } from "../function-definition.ts";
 import { parameter } from "./arguments.ts";

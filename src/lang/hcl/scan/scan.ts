@@ -4,7 +4,7 @@
  * Scanning never fails. An unrecognised character becomes an `Invalid` token, which the parser reports.
  */
 import { scanCode } from "./scan-code.ts";
-import { scanHeredoc, scanQuoted, scanTemplate } from "./scan-text.ts";
+import { scanHeredoc, scanQuoted, scanTemplate } from "./scan-template-text.ts";
 import { charCodes, createScanner, type ScanMode } from "./scanner.ts";
 import { TokenKind, type Tokens } from "./tokens.ts";
 

@@ -60,9 +60,9 @@ import {
   parseKeyEntries,
   revokeKeys,
 } from "./edit.ts";
-import { checkExistingKeyOptions } from "./existing-keys.ts";
 import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import { keyMembers, withoutKeysDeclaredIn } from "./key-tracking.ts";
+import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";

@@ -42,9 +42,9 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
 import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue-certificate.ts";
-import { getValidDays } from "./profile.ts";
 import { formatExpiry, listReissueReasons, parseCertificate } from "./reissue-reasons.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 

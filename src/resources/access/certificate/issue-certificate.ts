@@ -16,8 +16,8 @@ import {
   script,
   toWriteOptions,
 } from "../../framework/index.ts";
+import { buildProfile, type DesiredCertificateFields } from "./desired-fields.ts";
 import { printPrivateKey } from "./facts.ts";
-import { buildProfile, type DesiredCertificateFields } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { keyAlgorithms } from "./schema.ts";
 

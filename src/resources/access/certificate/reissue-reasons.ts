@@ -5,10 +5,10 @@
 
 import { X509Certificate } from "node:crypto";
 import { isSameSet, type Stored } from "../../framework/index.ts";
+import { buildProfile, formatAlternativeName } from "./desired-fields.ts";
+import { extractSubjectPublicKey } from "./extract-public-key.ts";
 import { type CertificateFacts, pemToDer } from "./facts.ts";
-import { buildProfile, formatAlternativeName } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
-import { extractSubjectPublicKey } from "./subject-public-key.ts";
 
 const millisecondsPerDay = 86_400_000;
 

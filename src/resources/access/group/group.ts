@@ -42,7 +42,7 @@ import {
   subtractStrings,
   tidy,
 } from "../../framework/index.ts";
-import { accountsLock, buildAccountOperations } from "../shared/accounts/account-tools.ts";
+import { accountsLock, buildAccountOperations } from "../shared/accounts/account-script-builder.ts";
 import {
   planHostAssignedValues,
   refuseUnreadableAccount,

@@ -12,7 +12,10 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { type AccountScriptBuilder, buildAccountOperations } from "../shared/accounts/account-tools.ts";
+import {
+  type AccountScriptBuilder,
+  buildAccountOperations,
+} from "../shared/accounts/account-script-builder.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, hasAnyField } from "./differences.ts";

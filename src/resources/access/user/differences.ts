@@ -12,7 +12,7 @@ import {
   subtractStrings,
   type User,
 } from "../../framework/index.ts";
-import type { PasswdFields } from "../shared/accounts/account-tools.ts";
+import type { PasswdFields } from "../shared/accounts/account-script-builder.ts";
 import type { UserSettings } from "./schema.ts";
 
 interface ExistingUserAccount {

@@ -30,7 +30,7 @@ import {
   requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
-import { accountsLock } from "../shared/accounts/account-tools.ts";
+import { accountsLock } from "../shared/accounts/account-script-builder.ts";
 import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { applyUser } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";

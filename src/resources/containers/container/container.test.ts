@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { expandPorts, normalizeImage, normalizeVolume } from "./image-port-volume-syntax.ts";
 import { renderQuadlet } from "./quadlet.ts";
-import { expandPorts, normalizeImage, normalizeVolume } from "./syntax.ts";
 
 test.each([
   ["docker.io/library/nginx", "nginx:latest"],

@@ -16,10 +16,10 @@
 import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
-import { findImagesByName, readContainer, readSecretEnvironment } from "./observe.ts";
 import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
+import { findImagesByName, readContainer, readSecretEnvironment } from "./settings-from-inspect.ts";
 
 export const containerKind = defineStep({
   name: "container",

@@ -24,7 +24,7 @@ import {
   script,
   stringMap,
 } from "../../framework/index.ts";
-import { checkBindSources, listVolumeHostPaths } from "./bind-mount-sources.ts";
+import { checkBindSources, listVolumeHostPaths } from "./bind-mount-safety.ts";
 import {
   checkMapKeys,
   defineInspectQuery,

@@ -17,9 +17,12 @@ import {
   reportUnknownNames,
   script,
 } from "../../framework/index.ts";
-import { checkBindSources, listContainerHostPaths } from "./bind-mount-sources.ts";
+import { checkBindSources, listContainerHostPaths } from "./bind-mount-safety.ts";
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
+import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
+import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
+import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
 import {
   findImagesByName,
   hiddenValuePlaceholder,
@@ -27,10 +30,7 @@ import {
   readDefinition,
   readEnvironment,
   readSecretEnvironment,
-} from "./observe.ts";
-import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
-import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
-import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
+} from "./settings-from-inspect.ts";
 import type { ContainerSpec } from "./settings-label.ts";
 
 const crlfAdvice =

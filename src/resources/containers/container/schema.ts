@@ -18,7 +18,13 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { checkMapKeys, engineSettings, hasSameEntries } from "./engine.ts";
-import { checkImage, checkPortMapping, checkVolume, expandPorts, normalizeVolume } from "./syntax.ts";
+import {
+  checkImage,
+  checkPortMapping,
+  checkVolume,
+  expandPorts,
+  normalizeVolume,
+} from "./image-port-volume-syntax.ts";
 
 /**
  * Checks whether a value contains a line break. Such a value cannot be passed to Docker or Podman with `--env-file`.

@@ -3,9 +3,9 @@ import { lines, raw, type Script, script } from "../../framework/index.ts";
 import { formatAssignments } from "./engine.ts";
 import { withVariables } from "./environment-variables.ts";
 import { type ContainerFacts, type InspectedContainer, previousName } from "./facts.ts";
-import { isAnonymousVolume } from "./observe.ts";
+import { normalizeVolume } from "./image-port-volume-syntax.ts";
+import { isAnonymousVolume } from "./settings-from-inspect.ts";
 import { type ContainerSpec, formatRecordLabel } from "./settings-label.ts";
-import { normalizeVolume } from "./syntax.ts";
 
 const isActive = (container: InspectedContainer | undefined): boolean =>
   /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");

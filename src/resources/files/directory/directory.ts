@@ -57,6 +57,7 @@ import {
   useSharedQuery,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { createDirectory, setDirectoryMetadata } from "./create.ts";
 import {
   buildContentsProbe,
   describePurgedEntries,
@@ -68,8 +69,7 @@ import {
   settingsForRemoval,
   warnAboutPurge,
   warnAboutRecursiveChange,
-} from "./contents.ts";
-import { createDirectory, setDirectoryMetadata } from "./create.ts";
+} from "./entries-to-fix-or-purge.ts";
 import { removeExtraEntries } from "./purge.ts";
 import { setMetadataRecursively } from "./recurse.ts";
 import { type DirectorySettings, directorySettings } from "./schema.ts";

@@ -16,7 +16,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
-import { parseNames, warnAboutPurge } from "./contents.ts";
+import { parseNames, warnAboutPurge } from "./entries-to-fix-or-purge.ts";
 import type { DirectorySearchSettings } from "./find-filters.ts";
 import { findExtraEntries, removeExtraEntries } from "./purge.ts";
 

@@ -17,8 +17,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
-import { parseNames } from "./contents.ts";
 import { directoryKind } from "./directory.ts";
+import { parseNames } from "./entries-to-fix-or-purge.ts";
 import { findDifferingEntries, type RecursiveChownChmodSettings, setMetadataRecursively } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 

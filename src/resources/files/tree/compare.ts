@@ -13,7 +13,7 @@ import {
   planMetadataChange,
   type ReadRequest,
 } from "../../framework/index.ts";
-import { quoteIfNeeded, sortAndTruncateNames } from "../directory/contents.ts";
+import { quoteIfNeeded, sortAndTruncateNames } from "../directory/entries-to-fix-or-purge.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
 import { getStoredEntries, parseManifest, type TreeEntry } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";

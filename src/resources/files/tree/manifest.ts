@@ -14,7 +14,7 @@ import {
   parseMode,
   type SettingsDiff,
 } from "../../framework/index.ts";
-import { quoteIfNeeded } from "../directory/contents.ts";
+import { quoteIfNeeded } from "../directory/entries-to-fix-or-purge.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export type TreeEntry =

@@ -36,7 +36,11 @@ import {
   realPathId,
   requireOwnerAndGroup,
 } from "../../framework/index.ts";
-import { describePurgedEntries, getPlannedNames, warnAboutPurge } from "../directory/contents.ts";
+import {
+  describePurgedEntries,
+  getPlannedNames,
+  warnAboutPurge,
+} from "../directory/entries-to-fix-or-purge.ts";
 import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
 import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
 import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";

@@ -4,7 +4,7 @@ import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { AccountRequirement } from "../kind.ts";
-import { knownStrings } from "../plain-settings.ts";
+import { knownStrings } from "../known-setting-values.ts";
 
 /** The settings of a resource type that supports `state = "present"` and `state = "absent"`. */
 interface PresentOrAbsentSettings {

@@ -1,5 +1,5 @@
 /** @module Creates and removes links safely, by using a relative name from inside the parent directory. */
-import { renameOver } from "../../../host/shell/rename-over.ts";
+import { renameOver } from "../../../host/shell/replace-by-rename.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
 import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";

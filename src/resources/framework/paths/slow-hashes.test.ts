@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { slowReadFunction } from "../../../host/shell/slow-read.ts";
+import { slowReadFunction } from "../../../host/shell/slow-command-signal.ts";
 import { buildPathsScript, parsePaths } from "./path-facts.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));

@@ -9,13 +9,14 @@ import { lines } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
-import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
+import { findKeyPathLockout } from "../accounts/authorized-keys-lockout.ts";
 import type { FactQuery } from "../fact-query.ts";
 import { useSharedQuery } from "../fact-query.ts";
 import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
+import { checkInPlaceWrite, warnAboutHardLinks } from "./file-write-settings.ts";
 import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
 import {
@@ -27,7 +28,6 @@ import {
 } from "./path-query-key.ts";
 import { removeFileAt } from "./remove-file.ts";
 import { exactPrincipals, type MetadataSettings } from "./settings.ts";
-import { checkInPlaceWrite, warnAboutHardLinks } from "./write-settings.ts";
 
 /** The planned or stored settings of a step that manages an entire file, such as `file` or `download`. */
 type WholeFileSettings = {

@@ -1,7 +1,7 @@
 /** @module Batches several steps that edit the same file. Each step edits the content that the previous step writes. */
 
 import type { ReadResult } from "../fact-query.ts";
-import { affectsLaterStep, pathBatch } from "../paths/path-batch.ts";
+import { affectsLaterStep, pathBatch } from "../paths/file-step-batching.ts";
 import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
 import type { TextFile } from "./text-file.ts";
 

@@ -3,8 +3,8 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
+import { backup, follow, unsafeWrite, validate } from "../paths/file-write-settings.ts";
 import { fileMode, group, normalizeSlashes, owner } from "../paths/settings.ts";
-import { backup, follow, unsafeWrite, validate } from "../paths/write-settings.ts";
 import { checkRegexp } from "../regexp.ts";
 import { hasLineBreak } from "../setting-checks.ts";
 import { errorAt } from "../setting-diagnostics.ts";

@@ -20,7 +20,7 @@
 import type { ResourceDiff } from "../../../revision/resource-diff.ts";
 import { type Attribute, string } from "../../../values/schema/schema.ts";
 import type { Operation } from "../operation.ts";
-import { pathBatch } from "../paths/path-batch.ts";
+import { pathBatch } from "../paths/file-step-batching.ts";
 import type { ReadFailureRequest, SettingsDiff } from "../step-definition.ts";
 import type { SettingDeclarations, SettingName, Settings } from "../typed-settings.ts";
 import { defineTextFileQuery } from "./read.ts";

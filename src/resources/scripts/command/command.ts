@@ -21,7 +21,6 @@ import {
   requireAccounts,
   runsWhenChanged,
 } from "../../framework/index.ts";
-import { checkCommand } from "./check.ts";
 import {
   type CommandGuardResults,
   canRun,
@@ -33,8 +32,9 @@ import {
   isSatisfied,
 } from "./guards.ts";
 import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
+import { commandTitle, describeGuards } from "./plan-title.ts";
 import { type CommandStepSettings, commandStepSettings } from "./schema.ts";
-import { commandTitle, describeGuards } from "./title.ts";
+import { checkCommand } from "./validate-settings.ts";
 
 const condition = runsWhenChanged(commandStepSettings, ["stdout", "stderr", "exit_code", "ran"]);
 

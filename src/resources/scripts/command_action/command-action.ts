@@ -1,10 +1,10 @@
 /** @module Defines `conn3x_command_action`, the resource that implements a handler with a `command` block (rules C6–C10). */
 
 import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
-import { checkCommand } from "../command/check.ts";
 import { configuredCommand, runCommand } from "../command/operation.ts";
+import { commandTitle } from "../command/plan-title.ts";
 import { commandSettings } from "../command/settings.ts";
-import { commandTitle } from "../command/title.ts";
+import { checkCommand } from "../command/validate-settings.ts";
 
 export const commandActionKind = defineAction({
   name: "command",

@@ -6,7 +6,7 @@
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
-import { parseStatusLines } from "./status-lines.ts";
+import { parseStatusLines } from "./parse-service-status.ts";
 import { requireStillRunning } from "./verify-still-running.ts";
 
 /**

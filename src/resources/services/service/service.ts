@@ -22,9 +22,9 @@ import {
 import { observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
-import { findSshLockout } from "./lockout.ts";
 import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
+import { findSshLockout } from "./ssh-lockout-warning.ts";
 import { explainStoppedService, isDown } from "./start-failure-reason.ts";
 
 /**

@@ -9,9 +9,9 @@ import {
   script,
   type UnitProperties,
 } from "../../framework/index.ts";
+import { oldFilesFunction, reloadUnitsIfChanged } from "./daemon-reload-check.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { parseRunLevelLinks, printLinks } from "./run-levels.ts";
-import { oldFilesFunction, reloadUnitsIfChanged } from "./unit-files.ts";
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 

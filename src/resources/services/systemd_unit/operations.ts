@@ -12,7 +12,7 @@ import {
   type TextFile,
   writeText,
 } from "../../framework/index.ts";
-import { reloadUnitsIfChanged } from "../service/unit-files.ts";
+import { reloadUnitsIfChanged } from "../service/daemon-reload-check.ts";
 import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 
 /**

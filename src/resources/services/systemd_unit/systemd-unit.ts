@@ -32,8 +32,8 @@ import {
 } from "../../framework/index.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
-import { findSshLockout } from "../service/lockout.ts";
 import { changeService, checkService, detectServiceStart } from "../service/operations.ts";
+import { findSshLockout } from "../service/ssh-lockout-warning.ts";
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   checkUnitFiles,

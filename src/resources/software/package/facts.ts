@@ -25,8 +25,8 @@ import {
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
 import { createDnfManager } from "./dnf/dnf.ts";
-import { getPackageNames, isRemoval } from "./names.ts";
 import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./package-manager.ts";
+import { getPackageNames, isRemoval } from "./package-names.ts";
 import { pacman } from "./pacman/pacman.ts";
 import { findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";

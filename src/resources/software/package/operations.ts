@@ -11,8 +11,8 @@ import type {
   Stored,
 } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
-import { getPackageNames, isRemoval } from "./names.ts";
 import type { LockWaitOptions, PackageChange } from "./package-manager.ts";
+import { getPackageNames, isRemoval } from "./package-names.ts";
 import {
   describeExternalHolds,
   findExternalHolds,

@@ -28,9 +28,8 @@ import {
   warningDiagnostic,
 } from "../../framework/index.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
-import { getNameSetting, getPackageNames, isRemoval } from "./names.ts";
-import { listPackagesToInstall, observePackages } from "./observe.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
+import { getNameSetting, getPackageNames, isRemoval } from "./package-names.ts";
 import {
   describeExternalHolds,
   findExternalHolds,
@@ -39,6 +38,7 @@ import {
 } from "./required-change.ts";
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
 import { checkSideEffects, listRemovablePatterns, listSideEffects } from "./side-effects.ts";
+import { listPackagesToInstall, observePackages } from "./status-to-attributes.ts";
 import { packageBatch } from "./step-batch.ts";
 
 export const packageKind = defineStep({

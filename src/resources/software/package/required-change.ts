@@ -4,10 +4,10 @@
  */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import { getPackageNames, isRemoval } from "./names.ts";
-import { isInState, listPackagesToInstall } from "./observe.ts";
 import type { InstalledPackageSnapshot, PackageChange } from "./package-manager.ts";
+import { getPackageNames, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
+import { isInState, listPackagesToInstall } from "./status-to-attributes.ts";
 import type { PackageDryRunResult } from "./transaction.ts";
 
 /**

@@ -14,7 +14,7 @@ import {
   warningDiagnostic,
   wildcardRegExp,
 } from "../../framework/index.ts";
-import { getNameSetting, getPackageNames } from "./names.ts";
+import { getNameSetting, getPackageNames } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { PackageDryRunResult, PackageSideEffect } from "./transaction.ts";
 

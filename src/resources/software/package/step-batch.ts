@@ -1,8 +1,8 @@
 /** @module Merges adjacent steps that only install packages into one package manager transaction. */
 import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
-import { getPackageNames, isRemoval } from "./names.ts";
 import { changePackages } from "./operations.ts";
+import { getPackageNames, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
 
 export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {

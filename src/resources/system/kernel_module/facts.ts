@@ -20,7 +20,7 @@ import {
   loadFile,
   optionsFile,
   parseModuleFiles,
-} from "./files.ts";
+} from "./config-files.ts";
 import type { KernelModuleSettings } from "./schema.ts";
 
 export interface KernelModuleFacts {

@@ -39,14 +39,14 @@ import {
   wholeFile,
   writeText,
 } from "../../framework/index.ts";
-import { installedModules, type KernelModuleFacts, moduleFacts } from "./facts.ts";
 import {
   formatOptionsFile,
   type KernelModuleFileSettings,
   kernelName,
   loadFile,
   optionsFile,
-} from "./files.ts";
+} from "./config-files.ts";
+import { installedModules, type KernelModuleFacts, moduleFacts } from "./facts.ts";
 import { type KernelModuleSettings, moduleSettings } from "./schema.ts";
 
 export const kernelModuleKind = defineStep({

@@ -21,7 +21,7 @@ import {
   type User,
 } from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
-import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-tools.ts";
+import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-script-builder.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 

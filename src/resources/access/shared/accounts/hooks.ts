@@ -9,7 +9,7 @@ import {
   readFailureRefusal,
 } from "../../../framework/index.ts";
 import { accountFileTools } from "./account-files.ts";
-import type { AccountScriptBuilder } from "./account-tools.ts";
+import type { AccountScriptBuilder } from "./account-script-builder.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 
 /**

@@ -8,7 +8,7 @@ import {
   script,
   walkFunctions,
 } from "../../../framework/index.ts";
-import type { AccountScriptBuilder, PasswdFields } from "./account-tools.ts";
+import type { AccountScriptBuilder, PasswdFields } from "./account-script-builder.ts";
 
 const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);
 

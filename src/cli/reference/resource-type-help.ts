@@ -1,0 +1,98 @@
+/** @module Formats terminal help for step types such as `file`, using the same schemas as the Markdown reference. */
+
+import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
+import type { KindReference } from "../../resources/framework/kind.ts";
+import { friendlyConstraintName } from "../../values/format-type.ts";
+import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
+import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
+import { firstSentence, getHandlerBlockName, isFacts } from "./resource-type-page.ts";
+
+/** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
+const maxWidth = 100;
+
+/** Returns the name that help output uses for a resource type, such as `file`, `handler service` or `host.facts`. */
+export function getKindDisplayName(kind: KindReference): string {
+  if (isFacts(kind)) return "host.facts";
+  return kind.role === "action" ? `handler ${getHandlerBlockName(kind.name)}` : kind.name;
+}
+
+/** Formats a list of step and handler types, each with the first sentence of its description. `width` is in columns. */
+export const formatKindList = (all: readonly KindReference[], width: number): string =>
+  formatSummaryList(
+    all.map((kind) => [getKindDisplayName(kind), firstSentence(kind.schema.description)]),
+    width,
+  );
+
+/** Formats names and their summaries as two aligned columns. */
+export function formatSummaryList(rows: readonly (readonly [string, string])[], width: number): string {
+  const column = Math.max(...rows.map(([name]) => name.length)) + 2;
+  return rows
+    .map(([name, text]) => formatHangingIndent(`${name.padEnd(column)}`, text, column, width))
+    .join("");
+}
+
+/**
+ * Formats the help for one step or handler type: its description, example, settings and read-only attributes. `width`
+ * is in columns.
+ */
+export function formatKind(kind: KindReference, width: number): string {
+  const { schema, type, example } = kind;
+  const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
+  const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
+  return [
+    `${getKindDisplayName(kind)}\n\n${paragraph(schema.description, width)}`,
+    ...(example === undefined ? [] : [`Example\n\n${indentLines(example)}`]),
+    ...(settings.length === 0
+      ? []
+      : [`Settings\n\n${settings.map(([name, a]) => formatSetting(schema, name, a, width)).join("")}`]),
+    ...(found.length === 0
+      ? []
+      : [
+          `Read-only attributes\n\n${found.map(([name, a]) => formatEntry(name, typeName(a), a.description, width)).join("")}`,
+        ]),
+    kind.compiledAs
+      ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
+      : `The ${type} resource has the same settings.\n`,
+  ].join("\n");
+}
+
+function formatSetting(
+  schema: ResourceSchema,
+  name: string,
+  attribute: AttributeSchema,
+  width: number,
+): string {
+  const notes = [
+    typeName(attribute),
+    ...(attribute.required ? ["required"] : []),
+    ...(attribute.identity ? ["forces replacement"] : []),
+    ...(attribute.sensitive ? ["sensitive"] : []),
+    ...(attribute.observed && explainIgnoreRestriction(schema, name) === undefined
+      ? ["checked for drift"]
+      : []),
+  ];
+  return formatEntry(name, notes.join(", "), attribute.description, width);
+}
+
+export const formatEntry = (name: string, notes: string, description: string, width: number): string =>
+  `  ${name} (${notes})\n${wrapMarkdown(description, 6, width)}`;
+
+const typeName = ({ type }: AttributeSchema): string =>
+  type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
+
+const paragraph = (text: string, width: number): string => wrapMarkdown(text, 0, width);
+
+const wrapMarkdown = (text: string, indent: number, width: number): string =>
+  wrap(stripLinks(text), Math.max(20, Math.min(width, maxWidth) - indent))
+    .map((line) => `${" ".repeat(indent)}${line}\n`)
+    .join("");
+
+function formatHangingIndent(head: string, text: string, indent: number, width: number): string {
+  const body = wrapMarkdown(text, indent, width);
+  return `${head}${body.slice(displayWidth(head))}`;
+}
+
+/** Replaces Markdown links with their text. Backticks around code are preserved. */
+const stripLinks = (markdown: string): string => markdown.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
+
+const indentLines = (text: string): string => `${text.replace(/^(?=.)/gm, "  ")}\n`;

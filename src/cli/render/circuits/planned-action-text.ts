@@ -1,0 +1,198 @@
+/**
+ * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
+ */
+
+import { describeDataLoss } from "../../../core/index.ts";
+import type { PlannedChange } from "../../../engine/index.ts";
+import type { ChangeEffect } from "../../../engine/json/index.ts";
+import { kinds } from "../../../resources/index.ts";
+import { getRootName } from "../../../revision/edits-and-drift.ts";
+import type { Reason } from "../../../revision/plan-decision.ts";
+import type { Path } from "../../../values/path.ts";
+import { formatMemberPath } from "../../../values/step-name.ts";
+import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../change-description.ts";
+import { instanceFromAddress } from "../parse-resource-address.ts";
+import { findRevertedDifferences } from "./drift-descriptions.ts";
+import { toRedactedObject } from "./step-title.ts";
+import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
+
+/** Plans use the future tense, and reports of an apply use the past tense. */
+export type ActionVerbTense = "future" | "past";
+
+const verbs = {
+  future: { be: "will be", run: "will run", exists: "already exists" },
+  past: { be: "was", run: "ran", exists: "already existed" },
+} as const;
+
+/** The context that is needed to describe the action in one row of a plan. */
+export interface PlanRowContext {
+  /** Returns the short step name for a resource address, such as `config`. */
+  readonly name: (address: string) => string;
+  /** The names of the deleted steps that used to trigger this step or handler. */
+  readonly removed: readonly string[];
+  readonly tense: ActionVerbTense;
+}
+
+/**
+ * Returns the text in the last column of the plan table: the action and its reason, followed by any notes about data
+ * loss, moves and imports.
+ */
+export function describeRowAction(
+  change: PlannedChange,
+  effect: ChangeEffect,
+  context: PlanRowContext,
+): string {
+  const { decision, movedFrom, importing, unread } = change;
+  const dataLoss = describeDataLoss(change);
+  const clauses = [
+    ...(decision.action === "none" ? [] : [describeAction(change, effect, context)]),
+    ...(dataLoss === undefined ? [] : [dataLoss]),
+    ...(movedFrom === undefined ? [] : [`moved from ${formerName(change, movedFrom)}`]),
+    ...(importing === undefined
+      ? []
+      : [`${verbs[context.tense].be} imported from ${JSON.stringify(importing)}`]),
+    ...(unread && decision.action !== "none" ? ["the host was not read"] : []),
+  ];
+  return clauses.join("; ");
+}
+
+/**
+ * Describes where a resource was moved from, such as `host web1`, `step old` or `step old on host web1`. Falls back to
+ * the previous address.
+ */
+function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
+  const old = instanceFromAddress(movedFrom);
+  if (old === undefined) return movedFrom;
+  const { host: oldHost, member: oldMember = old.name } = old;
+  const otherMember =
+    role !== undefined && oldMember !== member ? [`${role} ${formatMemberPath(oldMember)}`] : [];
+  const otherHost = oldHost !== undefined && oldHost !== host ? [`host ${oldHost}`] : [];
+  return [...otherMember, ...otherHost].join(" on ") || movedFrom;
+}
+
+function describeAction(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
+  const { decision, role } = change;
+  const { be, exists } = verbs[context.tense];
+  const why = joinReasonClauses(selectUserFacingReasons(change), context);
+  const kept =
+    decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
+  const isDelete = decision.action === "delete";
+  switch (effect) {
+    case "new":
+      return withReason(`${be} created`, why);
+    case "taken_over":
+      if (change.importing !== undefined) return withReason(`${be} updated`, why);
+      return `${exists} and ${be} adopted and updated${decision.existing === undefined ? " (differences not known in advance)" : ""}`;
+    case "adopted":
+      return `${exists} and ${be} adopted`;
+    case "updated":
+      return isOnlyDrift(decision.reasons) ? describeDrift(change, be) : withReason(`${be} updated`, why);
+    case "replaced":
+      return `${withReason(`${be} replaced`, why)}${kept && `; the old object stays on the host (${kept})`}`;
+    case "removed":
+      return describeRemoval(change, be, isDelete ? why : whenFalseReason);
+    case "kept":
+      return isDelete
+        ? `${be} removed from the state but left on the host (${kept})`
+        : `${be} skipped because ${whenFalseReason}; the object stays on the host (${kept})`;
+    case "forgotten":
+      return isDelete
+        ? withReason(`${be} removed from the state`, why)
+        : withReason(`${be} skipped`, describeSkipReason(role));
+    case "recorded":
+      return `${why && `${why}; `}only the state ${be} updated`;
+    case "left_out":
+      return withReason(`${be} skipped`, describeSkipReason(role));
+    case "runs":
+      return describeRun(change, why, context);
+    case "none":
+      return "";
+  }
+}
+
+const describeSkipReason = (role: PlannedChange["role"]): string =>
+  role === "handler" ? "no step notifies it" : whenFalseReason;
+
+function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
+  const { decision, role, type, after } = change;
+  const { run } = verbs[tense];
+  if (decision.runs)
+    return withReason(
+      run,
+      removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
+    );
+  const text =
+    why === "" ? `${run} for the first time` : withReason(role === "handler" ? run : `${run} again`, why);
+  const condition =
+    role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(toRedactedObject(after)) ?? "");
+  return `${text}${condition && `, ${condition}`}`;
+}
+
+const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
+  kinds.get(type)?.shown?.drift?.(toRedactedObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
+
+/**
+ * Describes a planned deletion. A resource type can override the default wording, for example with
+ * `is removed if it is empty`.
+ */
+function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
+  const phrase = kinds.get(type)?.shown?.removal?.(toRedactedObject(before));
+  if (phrase === undefined) return withReason(`${be} removed`, why);
+  // The phrase is in the present tense, but a plan describes its other rows with "will be".
+  const action = be.endsWith(" be") ? phrase.replace(/^is /, `${be} `) : phrase;
+  return why === "" ? action : `${why}, so it ${action}`;
+}
+
+const withReason = (action: string, why: string): string =>
+  why === "" ? action : `${action} because ${why}`;
+
+const describeRemovedSteps = (steps: readonly string[]): string =>
+  `${formatNameList(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
+
+/**
+ * Returns the reasons for a change as the plan should show them. Internal settings and derived attributes, such as a
+ * content hash, are filtered out.
+ */
+function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
+  const { reasons } = change.decision;
+  const kind = kinds.get(change.type);
+  if (kind === undefined) return reasons;
+  const { attributes } = kind.schema;
+  const isWritten = ([first]: Path): boolean => {
+    if (first === undefined || !("attribute" in first)) return true;
+    if (isWithheldByImport(change, first.attribute)) return false;
+    const attribute = attributes[first.attribute];
+    return attribute === undefined || attribute.required === true || attribute.optional === true;
+  };
+  const isHidden = ([first]: Path): boolean =>
+    first !== undefined && "attribute" in first && kind.shown?.hidden?.includes(first.attribute) === true;
+  return reasons.flatMap((reason) => {
+    const { paths = [] } = reason;
+    // Hide a change reason that refers only to internal settings. If it is the only reason, show it without the setting
+    // names.
+    if (paths.length > 0 && paths.every(isHidden))
+      return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
+    const written = paths.filter((path) => isWritten(path) && !isHidden(path));
+    if (reason.kind === "drift") {
+      // Leave a drifted attribute out of the one-line reason if the plan describes its drift in detail on the following
+      // lines.
+      const described = findRevertedDifferences(change, change.before);
+      return [{ ...reason, paths: written.filter((path) => !described.has(getRootName(path))) }];
+    }
+    return [written.length === 0 ? reason : { ...reason, paths: written }];
+  });
+}
+
+const isOnlyDrift = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "drift");
+
+const joinReasonClauses = (reasons: readonly Reason[], context: PlanRowContext): string =>
+  [...new Set(reasons.flatMap((reason) => describeRowReason(reason, context) ?? []))].join(" and ");
+
+function describeRowReason(reason: Reason, { name, removed, tense }: PlanRowContext): string | undefined {
+  return describeReason(reason, (dependencies) => {
+    const names = [...new Set(dependencies.map(name))];
+    if (names.length === 0)
+      return removed.length === 0 ? "its triggers changed" : describeRemovedSteps(removed);
+    return `${formatNameList(names)} ${tense === "past" ? "changed" : "will change"}`;
+  });
+}

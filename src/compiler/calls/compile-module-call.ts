@@ -1,0 +1,138 @@
+/**
+ * @module Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call. The target hosts are
+ * passed to the module in an input variable.
+ */
+import { findReferences } from "../../lang/eval/references.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { ModuleCallDeclaration } from "../declare/declaration.ts";
+import { hostsLocalName, resourceName } from "../generated-names.ts";
+import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/ssh-block.ts";
+import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
+import { resolveExpression } from "../lower/resolve-references.ts";
+import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
+import type { StepCompileContext } from "../lower/step-or-handler.ts";
+import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import type { ModuleCall } from "../model.ts";
+import { createCallScope, resolveForAllHosts } from "./module-call-scope.ts";
+import {
+  buildAllHosts,
+  callVariable,
+  combineWithCallerCondition,
+  failedWhenPlaceholder,
+  hostNameVariable,
+  whenVariable,
+} from "./module-interface-names.ts";
+
+/**
+ * Compiles a `module` block inside a `circuit` block to an ordinary OpenTofu module call.
+ *
+ * @param dependsOn the addresses that every resource in the module depends on
+ */
+export function lowerCall(
+  declared: ModuleCallDeclaration,
+  dependsOn: readonly string[],
+  context: StepCompileContext,
+): ModuleCall {
+  const { circuit, facts, report } = context;
+  const { name, call, forEach, runOnce, tags, allowances, engineArguments } = declared;
+  const scope = createCallScope(declared, circuit, facts);
+  const login = circuit.ssh?.form === "block" ? circuit.ssh.settings : new Map();
+  const resolve = (expression: Expression, argument: string) =>
+    resolveForAllHosts(expression, argument, declared, circuit, report);
+  return {
+    ...call,
+    name: resourceName(circuit.name, name),
+    forEach: forEach && resolve(forEach, "for_each"),
+    inputs: new Map([
+      ...[...call.inputs].map(([variable, value]) => [variable, resolve(value, variable)] as const),
+      [whenVariable, buildWhenValue(declared, scope, context)],
+      [callVariable, buildCallValue(declared, scope, context)],
+    ]),
+    dependsOn,
+    member: {
+      circuit: circuit.name,
+      name,
+      called: declared.circuit,
+      runOnce,
+      tags,
+      allowances,
+      login,
+      engineArguments,
+      when: declared.when?.expression,
+    },
+  };
+}
+
+const buildMapByHost = (collection: Expression, value: Expression, build: SyntaxNodeBuilder): Expression =>
+  build.forObject({
+    keyName: hostNameVariable,
+    valueName: generatedHostVariable,
+    collection,
+    key: build.path(hostNameVariable),
+    value,
+  });
+
+/**
+ * Builds the value of the `conn3x_call` input variable, which passes the hosts and their SSH settings to the module.
+ */
+function buildCallValue(
+  call: ModuleCallDeclaration,
+  scope: CircuitNameScope,
+  context: StepCompileContext,
+): Expression {
+  const { circuit } = context;
+  const build = buildAt(call.nameRange);
+  const notifies = call.notify.length > 0;
+  return build.object({
+    circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
+    names: call.runOnce ? buildFirstHostName(circuit, build) : buildOrderedHostNames(circuit, build),
+    notifies:
+      circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),
+    hosts: buildMapByHost(buildAllHosts(circuit, build), buildHostForModule(scope, context, build), build),
+  });
+}
+
+function buildHostForModule(
+  scope: CircuitNameScope,
+  { circuit, hosts, secrets, report }: StepCompileContext,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const attributes = ["name", "address", "port", "vars", "groups"].map((name) => [
+    name,
+    resolveExpression(build.path("host", name), scope, report),
+  ]);
+  const sources = { member: undefined, circuit: circuit.ssh };
+  const own = { ...sources, host: circuitHostTarget(hosts, scope.host) };
+  const outside = { ...sources, host: externalHostTarget(hosts, scope.host) };
+  return build.object({
+    ...Object.fromEntries(attributes),
+    ssh: buildLoginObject(own, secrets.entry(undefined, own, scope, build), scope, build),
+    circuit_ssh: buildLoginObject(outside, secrets.sharedEntry(outside, scope, build), scope, build),
+  });
+}
+
+/** Builds the value of the `conn3x_when` input variable, which passes each host's `when` result to the module. */
+function buildWhenValue(
+  call: ModuleCallDeclaration,
+  scope: CircuitNameScope,
+  { circuit, report }: StepCompileContext,
+): Expression {
+  const build = buildAt(call.when?.expression ?? call.nameRange);
+  const own = call.when && build.call("tobool", resolveExpression(call.when.expression, scope, report));
+  const condition = circuit.isCalled
+    ? combineWithCallerCondition(own, scope.hostName(build), build)
+    : (own ?? build.nullValue());
+  // With -target, OpenTofu evaluates `when` even for excluded hosts, where it can fail because their facts are missing.
+  // Fall back to a placeholder string. It is not a valid boolean, so any step that actually uses it still fails.
+  const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
+  const value = mayNeedResources(condition, circuit.isCalled)
+    ? build.dualForm(condition, build.call("try", condition, failed))
+    : condition;
+  return buildMapByHost(build.path("local", hostsLocalName(circuit.name)), value, build);
+}
+
+const mayNeedResources = (condition: Expression, isCalled: boolean): boolean =>
+  isCalled ||
+  findReferences(condition).some(
+    ({ root }) => ![generatedHostVariable, hostNameVariable, "each", "var"].includes(root),
+  );

@@ -1,0 +1,34 @@
+/** @module Handles the apply of a resource instance that is skipped because its `when` condition is false. */
+
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isNull } from "../../values/value.ts";
+import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { assignRevision, resolveId } from "./apply-response.ts";
+import { removeStep } from "./remove-step.ts";
+
+/**
+ * Records a step as skipped in the state because its `when` condition is false. If the step was applied before, it is
+ * first destroyed as if it had been removed from the configuration.
+ */
+export async function applySkipped(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
+  const { planned, prior } = request;
+  const removed =
+    isNull(prior) || wasSkipped(getFields(prior)) ? undefined : await removeStep(context, kind, request);
+  if (removed !== undefined && hasErrors(removed.diagnostics)) return removed;
+  const plain = plainObject(planned);
+  const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
+  return {
+    state: assignRevision(object, context.generateRevision),
+    private: new Uint8Array(),
+    diagnostics: removed?.diagnostics ?? [],
+  };
+}

@@ -1,0 +1,67 @@
+/** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
+import type { PlannedRemovals } from "../../resources/framework/kind.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import type { PlannedPrivateData } from "../stored/planned-private-data.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+
+/**
+ * Sets each `StepKind.explicitOnly` setting to null unless the user configured it. This keeps a value that was merely
+ * read from the host from being treated as managed.
+ */
+export function withExplicitSettingsOnly(
+  { explicitOnly = [] }: AnyStepImplementation,
+  prior: PlainObject,
+  { claimed = [] }: PrivateData,
+): PlainObject {
+  const found = explicitOnly.filter((name) => !claimed.includes(name));
+  return found.length === 0 ? prior : { ...prior, ...Object.fromEntries(found.map((name) => [name, null])) };
+}
+
+/**
+ * Returns the names of the `explicitOnly` settings whose values came from the user rather than from the host. A setting
+ * that has been removed from the configuration still counts until its value changes.
+ * @param after the object after the apply
+ */
+export const listExplicitSettings = (
+  { explicitOnly = [] }: AnyStepImplementation,
+  config: Value,
+  prior: PlainObject | undefined,
+  after: PlainObject,
+): readonly string[] =>
+  explicitOnly.filter(
+    (name) =>
+      !isNull(getFields(config)!.get(name)!) ||
+      (prior !== undefined && prior[name] !== null && prior[name] === after[name]),
+  );
+
+/**
+ * Adds the settings that only permit an operation (`StepKind.permissionOnly`) to a step's desired settings. Their
+ * values are taken from the configuration.
+ */
+export function withAdvisorySettings(
+  { permissionOnly: advice = [] }: AnyStepImplementation,
+  object: PlainObject,
+  config: Value,
+): PlainObject {
+  const fields = getFields(config);
+  if (advice.length === 0 || fields === undefined) return object;
+  return { ...object, ...Object.fromEntries(advice.map((name) => [name, toPlain(fields.get(name)!)])) };
+}
+
+/**
+ * Returns the names of the objects, such as packages, that this run will remove from a host. `named` lists the removals
+ * that the configuration requests, and `shown` lists the side-effect removals that the plan displayed.
+ */
+export const getPlannedRemovals = (
+  { plannedChanges }: ProviderContext,
+  host: string,
+  { type }: AnyStepImplementation,
+  { shown }: PlannedPrivateData = {},
+): PlannedRemovals => ({
+  named: plannedChanges.removedNames(host, type),
+  ...(shown === undefined ? {} : { shown }),
+});

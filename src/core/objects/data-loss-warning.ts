@@ -1,0 +1,46 @@
+/**
+ * @module Builds the warning text for planned changes that delete data, such as dropping a database. The text comes
+ * from the resource type's `dataLoss` declaration.
+ */
+import { kinds } from "../../resources/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { unmarkDeep } from "../../values/marks.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
+
+function getDataLossDeclaration(type: string) {
+  const kind = kinds.get(type);
+  return kind?.role === "step" ? kind.dataLoss : undefined;
+}
+
+/**
+ * Checks whether destroying a resource deletes data, such as the contents of a database. Only the state is used,
+ * because the provider is not called to plan the destroy of a tainted or `-replace` instance.
+ */
+export function removalDeletesData(type: string, stored: Value): boolean {
+  const declaration = getDataLossDeclaration(type);
+  if (declaration === undefined) return false;
+  const prior = plainObject(unmarkDeep(stored).value);
+  return prior.on_remove === "delete" && (declaration.onRemoval?.(prior) ?? true);
+}
+
+/** Returns a clause such as "all data in the database is deleted", or undefined if the change deletes no data. */
+export function describeDataLoss(change: PlannedObjectChange): string | undefined {
+  const { type, decision, before, after } = change;
+  const declaration = getDataLossDeclaration(type);
+  if (declaration === undefined) return undefined;
+  const loss = `all data in ${declaration.location} is deleted`;
+  const removes = decision.keeps === undefined ? removesObject(change) : "no";
+  const isRemoved = removes !== "no" && removalDeletesData(type, before);
+  if (isRemoved && removes === "yes") return loss;
+  if (decision.deletesData) {
+    const state = getFields(after)?.get("state");
+    return state !== undefined && isUnknown(state) ? `${loss} if state turns out to be "absent"` : loss;
+  }
+  return isRemoved ? `${loss} if when turns out to be false` : undefined;
+}
+
+/** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
+export const hasIdentityError = (stored: Value): boolean =>
+  typeof getFields(stored)?.get("identity_error")?.data === "string";

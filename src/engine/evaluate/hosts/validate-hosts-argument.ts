@@ -1,0 +1,114 @@
+/**
+ * @module Validates the `hosts` argument of each `circuit` block, which defines the hosts that the block's steps run
+ * on.
+ */
+import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
+import type { ProviderSchema } from "../../../core/index.ts";
+import { evaluate } from "../../../lang/eval/evaluate.ts";
+import type { Scope } from "../../../lang/eval/scope.ts";
+import { isEntries } from "../../../values/nested-values.ts";
+import { dynamicType } from "../../../values/type.ts";
+import { isMarked, objectValue, unknownValue, type Value } from "../../../values/value.ts";
+import type { DiagnosticCollector } from "../diagnostic-collector.ts";
+import type { ModuleInstance } from "../modules/module-instance.ts";
+import type { EvaluationContext } from "../names/evaluation-context.ts";
+import { createScopeFactory, type ScopeFactory } from "../names/scope-factory.ts";
+import { unknownResources } from "../resources/resource-values.ts";
+import { anyTypeConstraint } from "../variables/type-constraint.ts";
+import { checkHosts, type HostValidationResult } from "./validate-host-definition.ts";
+
+/**
+ * Reports invalid host definitions in the `hosts` argument of every `circuit` block. Values that depend on resources
+ * are skipped, because they are still unknown.
+ */
+export function checkCircuitHosts(
+  modules: readonly ModuleInstance[],
+  evalContext: EvaluationContext,
+  schema: ProviderSchema,
+  problems: DiagnosticCollector,
+): void {
+  const check = createHostsChecker(evalContext, schema);
+  for (const module of modules) {
+    // Errors from evaluating the `hosts` expression are not reported here. They are reported later, when a step uses
+    // it.
+    for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
+  }
+}
+
+/**
+ * Overrides for the locals that contain invalid host definitions, keyed by module and local name. Each invalid part is
+ * replaced by an unknown value so that validation can continue.
+ */
+export type InvalidHostOverrides = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
+
+/**
+ * Reports all errors in the host definitions. Returns copies of the affected host maps with the invalid parts replaced
+ * by unknown values, so that validation can continue.
+ */
+export function findUsableHosts(
+  modules: readonly ModuleInstance[],
+  evalContext: EvaluationContext,
+  schema: ProviderSchema,
+  problems: DiagnosticCollector,
+): InvalidHostOverrides {
+  const check = createHostsChecker(evalContext, schema);
+  const checkModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
+    const values = new Map<string, Value>();
+    for (const circuit of module.configuration.circuits) {
+      const checked = check(circuit, module);
+      problems.reportAll(checked.unevaluated);
+      problems.reportAll(checked.problems);
+      if (checked.problems.length === 0 && checked.unevaluated.length === 0) continue;
+      const name = hostsLocalName(circuit.name);
+      const local = module.configuration.locals.get(name);
+      if (local !== undefined)
+        values.set(name, replaceInvalidHosts(evaluate(local.expression, checked.scope).value, checked));
+    }
+    return values;
+  };
+  return new Map(modules.map((module) => [module, checkModule(module)]));
+}
+
+type HostsArgumentValidator = (
+  circuit: Circuit,
+  module: ModuleInstance,
+) => HostValidationResult & { readonly scope: Scope };
+
+function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsArgumentValidator {
+  // Use a separate cache for evaluated values. All resources are still unknown here, so these values must not be reused
+  // during planning.
+  const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
+    createScopeFactory({ ...evalContext, ...changed, fixed: new Map() }, unknownResources, () => undefined);
+  const scopes = createScopes({});
+  const anyTypes = new Map(
+    [...evalContext.constraints.keys()].map((variable) => [variable, anyTypeConstraint]),
+  );
+  const rawScopes = createScopes({ variables: evalContext.rawVariables, constraints: anyTypes });
+  const ssh = schema.provider.blocks.ssh!;
+  return ({ hosts }, module) => {
+    const scope = scopes.scope({}, undefined, module);
+    const { locals } = module.configuration;
+    return {
+      ...checkHosts({ hosts, locals, scope, rawScope: rawScopes.scope({}, undefined, module), ssh }),
+      scope,
+    };
+  };
+}
+
+/** Returns the host map with every invalid host or setting replaced by an unknown value. */
+function replaceInvalidHosts(all: Value, { unusable }: HostValidationResult): Value {
+  const unknown = unknownValue(dynamicType);
+  // If the whole map is sensitive, its host names must not end up in instance addresses.
+  if (!isEntries(all.data) || isMarked(all, "sensitive")) return unknown;
+  const hosts = [...all.data].map(([name, host]): [string, Value] => {
+    const invalidSettings = unusable.get(name);
+    if (invalidSettings === undefined) return [name, host];
+    if (!isEntries(host.data)) return [name, unknown];
+    const settings = [...host.data].map(([key, value]): [string, Value] => [
+      key,
+      invalidSettings.has(key) ? unknown : value,
+    ]);
+    return [name, objectValue(new Map(settings))];
+  });
+  return objectValue(new Map(hosts));
+}

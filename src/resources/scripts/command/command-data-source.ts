@@ -1,0 +1,45 @@
+/** @module Defines the `conn3x_command` data source, which runs a command on a host and returns its output. */
+
+import { defineDataSource, emptyQuery } from "../../framework/index.ts";
+import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
+import { commandStepSettings } from "./schema.ts";
+import { commandSettings } from "./settings.ts";
+import { checkCommand } from "./validate-settings.ts";
+
+const { stdout, stderr, exit_code } = commandStepSettings;
+
+export const commandData = defineDataSource({
+  name: "command",
+  example: `data "conn3x_command" "kernel" {
+  run = "uname -r"
+
+  ssh {
+    address = "db1.example.org"
+  }
+}`,
+  description:
+    "Runs a command on a host and returns its output. The command runs during every plan, so it must not change anything.",
+  settings: {
+    ...commandSettings(),
+    stdout: {
+      ...stdout,
+      description:
+        "The standard output of the command, limited to the last 256 KiB. It is null if `sensitive` is set.",
+    },
+    stderr: {
+      ...stderr,
+      description: "The standard error of the command, with the same limits as `stdout`.",
+    },
+    exit_code: {
+      ...exit_code,
+      description: "The exit status of the command, which is one of `success_codes`.",
+    },
+  },
+  validate: checkCommand,
+  query: emptyQuery,
+  run: ({ settings, isSet }) => [runCommand(configuredCommand(settings, isSet))],
+  result({ settings, responses: [response] }) {
+    const { ran: _ran, ...result } = toResultAttributes(settings, response!);
+    return result;
+  },
+});

@@ -1,0 +1,88 @@
+/** @module Converts the package status found on the host into the resource's attribute values. */
+import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
+import type { InstalledPackageSnapshot, PackageState } from "./package-manager.ts";
+import { getPackageNames, isRemoval } from "./package-names.ts";
+import type { PackageInstallState, PackageSettings } from "./schema.ts";
+import { matchesVersion } from "./schema.ts";
+
+/** Checks whether a package is in the desired state, regardless of its version. */
+export function isInState(state: Planned<PackageSettings>["state"], packageState: PackageState): boolean {
+  switch (state) {
+    case "absent":
+      return packageState.state === "absent" || packageState.state === "configured";
+    case "purged":
+      return packageState.state === "absent";
+    default:
+      return (
+        packageState.state === "installed" ||
+        (packageState.state !== "broken" && packageState.providers.length > 0)
+      );
+  }
+}
+
+/**
+ * Converts the state of the packages on the host to attribute values. If the step sets `name`, drift appears as a
+ * different `state`. If it sets `names`, the drifted packages are omitted from that list.
+ */
+export function observePackages(
+  settings: Stored<PackageSettings>,
+  { packages }: InstalledPackageSnapshot,
+): PartialValues<PackageSettings> {
+  const states = [...packages.values()];
+  const drifted = [...packages]
+    .filter(([, packageState]) => !isInState(settings.state, packageState))
+    .map(([name]) => name);
+  const marks = {
+    hold: states.length > 0 && states.every((packageState) => packageState.held),
+    automatic: observeAutomatic(states, settings),
+  };
+  if (settings.name === null)
+    return {
+      ...marks,
+      names: (settings.names ?? []).filter((name) => !drifted.includes(name)),
+      version: null,
+    };
+  const only = states[0]!;
+  return {
+    ...marks,
+    state: drifted.length === 0 ? settings.state : installStates[only.state],
+    version: observeVersion(settings.version, only.version),
+  };
+}
+
+/**
+ * Returns the value to report for the `automatic` attribute, or null if the step removes its packages. If the package
+ * manager did not report which packages were installed automatically, the value from the state is kept.
+ */
+function observeAutomatic(
+  states: readonly PackageState[],
+  settings: Stored<PackageSettings>,
+): boolean | null {
+  if (isRemoval(settings)) return null;
+  const reported = states.flatMap(({ automatic }) => automatic ?? []);
+  return reported.length === 0 ? (settings.automatic ?? false) : reported.includes(true);
+}
+
+const installStates: Readonly<Record<PackageState["state"], PackageInstallState>> = {
+  installed: "present",
+  broken: "broken",
+  configured: "absent",
+  absent: "absent",
+};
+
+const observeVersion = (wanted: string | null, version: string | null): string | null =>
+  wanted !== null && version !== null && matchesVersion(wanted, version) ? wanted : version;
+
+/** Returns the names of the packages that are missing or have a different version than the configured one. */
+export function listPackagesToInstall(
+  planned: Planned<PackageSettings>,
+  { packages }: InstalledPackageSnapshot,
+): readonly string[] {
+  return getPackageNames(planned).filter((name) => {
+    const packageState = packages.get(name)!;
+    if (!isInState(planned.state, packageState)) return true;
+    return (
+      typeof planned.version === "string" && !matchesVersion(planned.version, packageState.version ?? "")
+    );
+  });
+}
