@@ -72,7 +72,7 @@ await writeFile("dist/package.json", '{ "type": "commonjs" }\n');
 async function buildLibraries() {
   const common = { ...bundleOptions(version), outdir: "dist", outExtension: { ".js": ".cjs" } };
   const [{ constructKinds, constructCircuits, manPage }] = await Promise.all([
-    loadReference("construct-kinds", "construct-circuits", "man-page"),
+    loadReference("step-kind-typings", "ready-made-circuit-typings", "man-page"),
     emitTypes(),
     build({ ...common, entryPoints: libraries, external: [...common.external, "constructs"] }),
     build({ ...common, ...testing, external: [...common.external, "vitest"] }),

@@ -9,8 +9,8 @@ const target = join(root, "docs/reference");
 const { referencePages, constructKinds, constructCircuits, explanationLinks } = await loadReference(
   "pages",
   "errors-page",
-  "construct-kinds",
-  "construct-circuits",
+  "step-kind-typings",
+  "ready-made-circuit-typings",
 );
 const uses = findDiagnosticCodes();
 const pages = new Map([...referencePages(), ["diagnostics.md", diagnosticsPage(uses, explanationLinks())]]);

@@ -1,5 +1,5 @@
 /**
- * Tests that a syntax error causes no follow-up errors. Independent errors are still reported (see `skipped-ranges.ts`), but the
+ * Tests that a syntax error causes no follow-up errors. Independent errors are still reported (see `syntax-error-ranges.ts`), but the
  * fixtures used here have none.
  */
 import { readdirSync, readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
  * @module Splits HCL code into tokens, including the expressions inside `${…}` and `%{…}`. Literal string content is
- * handled in `scan-text.ts`.
+ * handled in `scan-template-text.ts`.
  * Source: HCL Native Syntax Specification, "Lexical Elements".
  */
 import { identifierPattern } from "../../../values/lexical-rules.ts";

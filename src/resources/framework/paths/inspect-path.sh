@@ -98,7 +98,7 @@ c3x_describe_fd() {
   c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   s=
-  # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-read.ts.
+  # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-command-signal.ts.
   case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"

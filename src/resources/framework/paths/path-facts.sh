@@ -47,7 +47,7 @@ c3x_hash_all() {
     if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  # Warn the controller that hashing may be slow if any file is 10 MB or larger (eight digits). See slow-read.ts.
+  # Warn the controller that hashing may be slow if any file is 10 MB or larger (eight digits). See slow-command-signal.ts.
   case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   if command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi
