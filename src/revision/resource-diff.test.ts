@@ -103,12 +103,12 @@ describe("the plan hook", () => {
     [
       "sets a computed attribute that the configuration sets",
       (diff) => diff.setNew("owner", "mine"),
-      "owner cannot be set because the configuration sets it",
+      "owner cannot be set because it already has a value in the configuration",
     ],
     [
       "marks a configured attribute as unknown",
       (diff) => diff.setNewComputed("owner"),
-      "owner cannot be set because the configuration sets it",
+      "owner cannot be set because it already has a value in the configuration",
     ],
     [
       "clears an attribute that is not computed",
@@ -128,7 +128,7 @@ describe("the plan hook", () => {
     [
       "forces a replacement for an unchanged attribute",
       (diff) => diff.forceReplace("path"),
-      "path cannot force a replacement because it does not change",
+      "path cannot force a replacement because its value has not changed",
     ],
   ])("P3: fails with the resource type and the violated rule if it %s", (_, plan, rule) => {
     expect(() => planned(plan, { content: "new", owner: "me" })).toThrow(

@@ -176,7 +176,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
   forceReplace(target: AttributePath<S>): void {
     const path = toPath(target);
     if (!this.hasChange(path))
-      throw this.#misuse(path, "cannot force a replacement because it does not change");
+      throw this.#misuse(path, "cannot force a replacement because its value has not changed");
     if (!this.creating) this.#forced.push(path);
   }
 
@@ -215,7 +215,7 @@ export class ResourceDiff<S = UntypedAttributeDeclarations> {
     if (!attribute?.computed) throw this.#misuse(at(name), "cannot be set because it is not computed");
     const configured = this.#config.get(name)!;
     if (isConfigurable(attribute) && !isNull(configured) && !isUnknown(configured)) {
-      throw this.#misuse(at(name), "cannot be set because the configuration sets it");
+      throw this.#misuse(at(name), "cannot be set because it already has a value in the configuration");
     }
     return attribute;
   }

@@ -34,7 +34,7 @@ export interface ConformanceOptions {
  * Runs the conformance suite against a plug-in and yields each test result. Call this function only once per process.
  */
 export async function* testPlugin(options: ConformanceOptions): AsyncGenerator<TestResult> {
-  const name = "test cases, handshake and schema";
+  const name = "loads the test cases, completes the handshake and reads the schema";
   try {
     await defineTests(options);
   } catch (error) {

@@ -38,7 +38,7 @@ export function defineMessageTests(subject: PluginUnderTest): void {
     }
   };
 
-  test("returns the same responses after a restart, with the requests in reverse order", async () => {
+  test("returns the same responses when the requests are replayed in reverse order after a restart", async () => {
     await subject.restart();
     subject.calls.toReversed().forEach(expectSameResponse);
   });
@@ -71,7 +71,7 @@ export function defineMessageTests(subject: PluginUnderTest): void {
 }
 
 export function defineKillTests(subject: PluginUnderTest, fixture: ContractTestFixture): void {
-  test("completes the work in the next run after being killed during any call", async () => {
+  test("recovers on the next run if the plug-in is killed during any call", async () => {
     const before = subject.calls.length;
     await runLifecycle(fixture, (run) => run());
     for (const { path } of oneOfEachMethod(subject.calls.slice(before))) {

@@ -73,8 +73,8 @@ describe("converting values to HCL", () => {
     ["[it] An instance of Buffer cannot be converted to an HCL value", () => Buffer.from("a")],
     ["[it] An expression is not valid HCL", () => expr`1 +`],
     ["[it] A JavaScript string function modified an expression", () => `${host.name}`.toUpperCase()],
-    ["[it] A value in expr cannot be interpolated inside quotes", () => expr`upper("web-${host.name}")`],
-    ["A value in expr cannot be interpolated inside quotes", () => expr`["${", timestamp(), "}"]`],
+    ["[it] An expr template cannot interpolate a value inside quotes", () => expr`upper("web-${host.name}")`],
+    ["An expr template cannot interpolate a value inside quotes", () => expr`["${", timestamp(), "}"]`],
     ["Do the calculation in HCL", () => Number(host.port)],
   ])("fails with: %s", (message, value) => expect(() => synthesizeValue(value())).toThrow(message));
 });

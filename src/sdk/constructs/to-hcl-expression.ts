@@ -75,7 +75,7 @@ export function checkInterpolationPositions(pieces: readonly string[], scope: IC
   if (missing > 0)
     throw new SynthesisError(
       scope,
-      'A value in expr cannot be interpolated inside quotes, a heredoc or a comment. Pass it as a separate operand, for example: expr`format("web-%s", ${host.name})`.',
+      'An expr template cannot interpolate a value inside quotes, a heredoc or a comment. Pass the value as a separate operand, for example: expr`format("web-%s", ${host.name})`.',
     );
 }
 

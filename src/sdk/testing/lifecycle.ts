@@ -112,7 +112,7 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;
-  test.skipIf(drift === undefined)("leaves no record of drift after it is reverted", async () => {
+  test.skipIf(drift === undefined)("clears the recorded drift after reverting it", async () => {
     const initial = await created();
     await stage().shell(drift!.script(root()));
     const drifted = await driver().read(initial);
@@ -137,7 +137,7 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
   });
 
   test.skipIf(row.staysWhenRemoved)(
-    "keeps an adopted object on removal unless on_remove is delete",
+    "keeps an adopted object when its step is removed, unless on_remove is delete",
     async () => {
       const initial = await created();
       const adopted = await created();

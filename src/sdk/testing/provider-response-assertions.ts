@@ -31,7 +31,10 @@ export function checkPlan(
   for (const path of requiresReplace) {
     const [before, after] = [getPath(prior, path), getPath(planned, path)];
     const differs = before !== undefined && after !== undefined && !valuesEqual(before, after);
-    expect(differs, `E10: ${formatPath(path)} must exist and change to force replacement`).toBe(true);
+    expect(
+      differs,
+      `E10: ${formatPath(path)} can force replacement only if it exists and its value changes`,
+    ).toBe(true);
   }
   expect(decision.action, "E11: the action must match the prior and planned values").toBe(
     deriveAction(prior, planned, requiresReplace),
@@ -96,9 +99,10 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
 export function checkSecondPlan(first: PlanResponseFields, second: PlanResponseFields): void {
   const was = first.decision.action;
   const stays = was === "update" ? ["update", "none"] : [was];
-  expect(stays, "A1: the final plan must keep the action, or turn an update into a no-op").toContain(
-    second.decision.action,
-  );
+  expect(
+    stays,
+    "A1: the final plan must have the same action as the first plan, except that an update may become a no-op",
+  ).toContain(second.decision.action);
   expect(
     isNull(second.planned),
     "A1: the final plan must be null if and only if the first plan is null",

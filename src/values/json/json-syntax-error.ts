@@ -30,7 +30,7 @@ const expectations: Readonly<Record<ExpectedJsonToken, string>> = {
   colon: "a colon",
   itemOrEndOfObject: 'a comma or "}"',
   itemOrEndOfArray: 'a comma or "]"',
-  closingQuote: "a terminated string without control characters",
+  closingQuote: "a string that has a closing quote and contains no control characters",
   escape: "a valid escape sequence",
   lessNesting: `at most ${maxNestingDepth} levels of nesting`,
   end: "the end of the input",

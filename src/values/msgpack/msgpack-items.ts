@@ -68,7 +68,8 @@ function createDecoder(inputLength: number): Decoder {
   let elements = 0;
   internals.pushArrayState = (length) => {
     elements += length;
-    if (elements > inputLength) throw new RangeError("The arrays have more elements than there are bytes");
+    if (elements > inputLength)
+      throw new RangeError("The declared number of array elements exceeds the input size in bytes");
     allocate(length);
   };
   return decoder;

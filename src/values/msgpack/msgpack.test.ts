@@ -243,7 +243,7 @@ describe("reading", () => {
     ["the body of an unknown value", "c7070c 8103 dd01f00000"],
   ])("does not allocate more elements than the input has bytes, for %s", (_, bytes) => {
     expect(() => decodeMsgpack(fromHex(bytes), listOf(stringType))).toThrow(
-      "more elements than there are bytes",
+      "array elements exceeds the input size in bytes",
     );
   });
 });
@@ -297,7 +297,7 @@ describe("writing", () => {
   it("rejects a marked value, because the protocol cannot represent marks", () => {
     const secret: Value = { ...stringValue("s"), marks: new Set(["sensitive"]) };
     expect(() => encodeMsgpack(objectValue({ a: secret }), objectOf({ a: stringType }))).toThrow(
-      "a: a marked",
+      "a: a value with marks",
     );
   });
 

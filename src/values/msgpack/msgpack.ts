@@ -52,7 +52,7 @@ export function decodeMsgpack(bytes: Uint8Array, type: Type): Value {
 
 function writeValue(value: Value, type: Type, path: PathStep[]): MsgpackItem {
   if (value.marks !== undefined && value.marks.size > 0)
-    throw new MsgpackError("a marked value cannot be sent");
+    throw new MsgpackError("a value with marks, such as sensitive, cannot be serialized");
   const { data } = value;
   if (type.kind === "dynamic" && value.type.kind !== "dynamic")
     return [Buffer.from(jsonText(typeToJson(value.type))), writeValue(value, value.type, path)];

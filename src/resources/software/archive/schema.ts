@@ -98,7 +98,7 @@ export const archiveSettings = {
   exclude: stringList({
     ...contentFlags,
     description:
-      "Shell patterns for paths to skip, such as files that other steps manage. Adding a pattern removes previously extracted files that match it, unless their size or modification time has changed on the host.",
+      "Shell patterns for paths to skip, such as files that other steps manage. If you add a pattern later, matching files that were already extracted are deleted, unless their size or modification time has changed on the host.",
     check: checkPatterns,
   }),
   owner: string({
@@ -116,7 +116,7 @@ export const archiveSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow symbolic links that are absolute or point outside `path`. Defaults to `false`, in which case the step rejects such a link if it would be owned by root or the effective user. Later steps follow links with those owners, so the link could redirect them to other files.",
+      "Whether to allow symbolic links that are absolute or point outside `path`. Later steps follow links that are owned by root or the effective user, so such a link could redirect those steps to other files. Defaults to `false`, which rejects external links that would be owned by either of these users.",
   }),
   source_sha256: string({
     computed: true,

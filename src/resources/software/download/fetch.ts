@@ -146,7 +146,7 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
   authorization !== null
     ? {
         advice:
-          "Exit status 22 indicates an HTTP error such as 401 or 404, status 6 or 7 an unreachable server, status 60 an untrusted certificate, and status 65 a checksum mismatch. Status 77 means that ca_file is unreadable or that another user can modify it.",
+          "Common exit statuses are 22 (an HTTP error such as 401 or 404), 6 or 7 (the server is unreachable), 60 (the certificate is not trusted) and 65 (the checksum does not match). Status 77 means that ca_file is unreadable or that another user can modify it.",
       }
     : {};
 

@@ -73,7 +73,7 @@ import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 export const gitKind = defineStep({
   name: "git",
   description:
-    "Manages a checkout of a Git repository. If the remote branch has new commits, the plan shows the latest commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. When you remove the step, a checkout that contains local work is kept, unless `on_remove` is `delete`. Local work means modified, untracked or ignored files, local commits, stashes and linked worktrees, including those in submodules. The checkout directory, `.git` and the submodules must be writable only by root and the checkout's owner. Other directories in the checkout may belong to other users, as long as an update does not write to them. If an update discards local edits, Conn3x assumes that it writes to every tracked directory.",
+    "Manages a checkout of a Git repository. If the remote branch has new commits, the plan shows the latest commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. When you remove the step, a checkout that contains local work is kept, unless `on_remove` is `delete`. Local work means modified, untracked or ignored files, local commits, stashes and linked worktrees, including those in submodules. The checkout directory, `.git` and the submodules must be writable only by root and the checkout's owner. Other directories in the checkout may belong to other users, as long as an update does not write to them. An update that discards local edits is treated as writing to every directory that contains tracked files.",
   example: `step "code" {
   git {
     url   = "https://example.com/shop.git"
@@ -93,7 +93,7 @@ export const gitKind = defineStep({
     differences: {
       upstream: ({ found: { upstream } }) =>
         typeof upstream === "string"
-          ? [{ text: `The remote branch has moved to commit ${excerpt(upstream)}.` }]
+          ? [{ text: `The remote branch now points to commit ${excerpt(upstream)}.` }]
           : [],
       modified: ({ found }) =>
         describeEach(

@@ -41,7 +41,7 @@ export const gitSettings = {
     inheritsHostValue: true,
     observed: true,
     description:
-      "The location of the repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. It is configured as the remote `origin`. A repository on the host itself is rejected if a user other than root and the checkout's owner can modify it or any of its parent directories. Access such a repository over SSH instead.",
+      "The location of the repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. It is configured as the remote `origin`. A repository on the host itself is rejected if a user other than root and the checkout's owner can modify it or any of its parent directories. To use a repository that other users can modify, access it over SSH.",
     check: (url, show) =>
       rejectUrlCredentials(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
       matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
@@ -96,7 +96,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "The path on the host of the private key to use for an SSH `url`. The server must be listed in the owner's or the system-wide `known_hosts` file. The step rejects the key's path if an arbitrary user could create or redirect it.",
+      "The path on the host of the private key to use for an SSH `url`. The server must be listed in the owner's or the system-wide `known_hosts` file. The step fails if any user on the host could create a file at this path or redirect the path to another file.",
     check: hostPath,
   }),
   timeout,
@@ -108,11 +108,11 @@ export const gitSettings = {
   upstream: string({
     ...checkoutFlags,
     description:
-      "The latest commit on the remote branch that the checkout follows. It is null unless that commit differs from the last applied commit.",
+      "The latest commit on the tracked remote branch, if it differs from the last applied commit. Otherwise, the value is null.",
   }),
   modified: driftList(
     ["path"],
-    "The tracked files and submodules that differ from the commit. If the directory is not owned by `owner`, the list also reports that difference.",
+    "The tracked files and submodules that differ from the checked-out commit. The list also contains an entry if the checkout directory is not owned by `owner`.",
   ),
   on_remove: onRemove,
 };

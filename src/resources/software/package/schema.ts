@@ -91,7 +91,7 @@ export const packageSettings = {
     computed: true,
     observed: true,
     description:
-      "The version of a single package. Use the package manager's exact version string, or a prefix followed by an asterisk, such as `1.22.*`. If this is not set, a missing package is installed in its latest version, and an installed package keeps its version.",
+      "The version of a single package. Use the package manager's exact version string, or a prefix followed by an asterisk, such as `1.22.*`. If this is not set, the latest version is installed when the package is missing, and an installed package is not upgraded.",
     check: (version, show) =>
       /^[A-Za-z0-9.+:~_-]+\*?$/.test(version)
         ? undefined
@@ -117,7 +117,7 @@ export const packageSettings = {
     optional: true,
     hostEffect: false,
     description:
-      'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that other package steps in the circuit remove. Defaults to an empty list.',
+      'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that are removed by other package steps in the circuit. Defaults to an empty list.',
     check: checkPatterns,
   }),
   removed_later: stringList({
@@ -125,7 +125,7 @@ export const packageSettings = {
     hostEffect: false,
     permissionOnly: true,
     description:
-      "The names of packages that later steps in the circuit remove, and that this step may therefore remove as a side effect. The compiler sets this value.",
+      "The names of the packages that are removed by later steps in the circuit. This step is allowed to remove them as a side effect. Conn3x sets this value automatically when it compiles the circuit.",
     // Never show a diff for this attribute. It only permits removals, so changing it alone does not affect the host.
     equivalent: () => true,
   }),
@@ -133,7 +133,7 @@ export const packageSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to update the host's package lists before an installation. The lists are updated if they are older than `cache_valid_time`, or if the package sources have changed since the last complete update. They are also updated once if a package is not found or cannot be downloaded. Defaults to `true`.",
+      "Whether to update the host's package lists before an installation. The lists are updated if they are older than `cache_valid_time`, or if the package sources have changed since the last complete update. If a package is not found or cannot be downloaded, the step also updates the lists and retries once. Defaults to `true`.",
   }),
   cache_valid_time: number({
     optional: true,

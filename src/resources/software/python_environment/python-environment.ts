@@ -125,7 +125,7 @@ function checkPathAndInterpreter({
       "python",
       "interpreter-not-found",
       "Python interpreter not found",
-      `The interpreter ${python} is not installed.${others} Install ${python} in an earlier step, or change the python setting. On Debian, the package for python3 is python3-venv.`,
+      `The interpreter ${python} is not installed.${others} Install ${python} in an earlier step, or change the python setting. To use python3 on Debian, install the python3-venv package.`,
     ),
   ];
 }

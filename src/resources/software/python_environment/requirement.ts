@@ -37,7 +37,7 @@ export const checkRequirement: Check<string> = allOf(
     const text = parse(requirement)?.[0];
     return text !== undefined && !pipSyntaxPattern.test(text) && !archiveName.test(text)
       ? undefined
-      : `must be a requirement such as "flask", "flask==3.0.3" or "shop @ file:///srv/shop"${show(`, not ${JSON.stringify(requirement)}`)}. Put pip's options, variables and relative paths into a requirements_file`;
+      : `must be a requirement such as "flask", "flask==3.0.3" or "shop @ file:///srv/shop"${show(`, not ${JSON.stringify(requirement)}`)}. To use pip options, variables or relative paths, set requirements_file`;
   },
 );
 

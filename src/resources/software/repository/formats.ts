@@ -143,7 +143,7 @@ const rpmFormat = (
             "url",
             "comma-in-repository-url",
             "URL contains a comma",
-            "The host's package manager reads a comma as the start of another URL. Write a literal comma as %2C. For several URLs, set baseurl in options.",
+            "The host's package manager treats commas as URL separators. Encode a literal comma as %2C. To use multiple URLs, set baseurl in options.",
           ),
         ]
       : [],

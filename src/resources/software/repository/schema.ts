@@ -35,7 +35,7 @@ const checkAptWords = each(
     matching(/^[^\s#]+$/, "a single word"),
     matching(
       /^(?!(?:.*(?:\/|%2f))?(?:\.|%2e){2}(?:\/|%2f|$))/i,
-      'a path below url that does not contain ".."',
+      'a path relative to the repository URL that does not contain ".."',
     ),
   ),
 );

@@ -36,7 +36,7 @@ import reportOwnerLibrary from "./report-owner.sh";
 export const directoryOwnerSetting = (tool: string) =>
   string({
     optional: true,
-    description: `The name of the user who owns the directory. ${tool} runs as this user. If this is not set, an existing directory keeps its owner. By default, a new directory belongs to the effective user, unless it is created inside another user's directory, in which case it belongs to that user. A different owner on the host is reported as drift. If a non-empty directory has the wrong owner, the step fails. Change the owner manually, or use a \`directory\` step with \`recurse\`.`,
+    description: `The name of the user who owns the directory. ${tool} runs as this user. If this is not set, an existing directory keeps its owner. By default, a new directory belongs to the effective user, unless it is created inside another user's directory, in which case it belongs to that user. The step reports drift if the directory has a different owner on the host. If a non-empty directory has the wrong owner, the step fails. Change the owner manually, or use a \`directory\` step with \`recurse\`.`,
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 

@@ -54,8 +54,8 @@ export function findOverwriteMismatch(
   if (planned === null || actual === none || actual === planned) return undefined;
   const expected =
     planned === none
-      ? "the device had no such data when the plan was created"
-      : `the plan was to overwrite ${planned}`;
+      ? "the device did not contain this data when the plan was created"
+      : `the plan expected to overwrite ${planned}`;
   const detail = `${desired.device} contains ${desired.overwrite} with ${actual}, but ${expected}. The device was not changed. Check the device name with "lsblk -fp", and create a new plan.`;
   return errorAt("device", "device-changed-since-plan", "Device has changed since the plan", detail);
 }

@@ -33,7 +33,7 @@ export const filesystemSettings = {
     observed: true,
     description:
       "The label of the file system. Changing it does not reformat the device. If unset, the existing label is kept.",
-    check: matching(/^(?:\w[\w.+-]*)?$/, 'a label of letters, digits, "_", ".", "+" and "-"'),
+    check: matching(/^(?:\w[\w.+-]*)?$/, 'a label that contains only letters, digits, "_", ".", "+" and "-"'),
   }),
   grow: bool({
     optional: true,
@@ -60,7 +60,7 @@ export const filesystemSettings = {
     computed: true,
     hostEffect: false,
     description:
-      "Identifies the existing data that Conn3x planned to overwrite when the step was created. The value is `UUID=…`, or `none` if there was no data to overwrite. The first apply fails instead of destroying any other data. The value is null if `overwrite` is unset.",
+      "Identifies the existing data that Conn3x planned to overwrite when the step was created. The value is `UUID=…`, or `none` if there was no data to overwrite. If the device contains different data at the first apply, the apply fails and the data is kept. The value is null if `overwrite` is unset.",
   }),
   uuid: string({
     computed: true,

@@ -25,7 +25,7 @@ export const lvmSettings = {
     required: true,
     identity: true,
     description: "The name of the volume group.",
-    check: matching(validName, 'a name of letters, digits, "_", "+", "." and "-"'),
+    check: matching(validName, 'a name that contains only letters, digits, "_", "+", "." and "-"'),
   }),
   devices: stringList({
     optional: true,
@@ -43,7 +43,7 @@ export const lvmSettings = {
     description:
       "A map from logical volume names to their minimum sizes. A size is either absolute (`10G`), a share of the volume group (`50%VG`), or a share of the space that is free after the other volumes are created (`100%FREE`). When a volume is extended, an ext or XFS file system on it is grown too.",
     check: entries(
-      matching(validName, 'a name of letters, digits, "_", "+", "." and "-"'),
+      matching(validName, 'a name that contains only letters, digits, "_", "+", "." and "-"'),
       matching(
         /^(?:(?=.*[1-9])\d+(?:\.\d+)?[MGTPmgtp](?:iB)?|(?:100|[1-9]\d?)%(?:VG|FREE))$/,
         'a size such as "10G", "50%VG" or "100%FREE"',
@@ -65,12 +65,12 @@ export const lvmSettings = {
   device_uuids: stringMap({
     ...recordedIdentity,
     reveals: ["devices"],
-    description: "The UUIDs of the physical volumes in `devices`, by path.",
+    description: "The UUIDs of the physical volumes in `devices`, keyed by device path.",
   }),
   volume_uuids: stringMap({
     ...recordedIdentity,
     reveals: ["volumes"],
-    description: "The UUIDs of the logical volumes in `volumes`, by name.",
+    description: "The UUIDs of the logical volumes in `volumes`, keyed by volume name.",
   }),
   on_remove: onRemoveKeepByDefault(
     "the listed volumes are removed **with their data** (as is the volume group, if `devices` is set and no other volumes remain)",

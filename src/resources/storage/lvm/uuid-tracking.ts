@@ -56,7 +56,7 @@ export function describeLvmMismatch(
     return renamed && `The volume group ${name} with UUID ${uuid} is now named ${renamed[0]}.`;
   }
   if (group.uuid !== uuid)
-    return `The volume group ${name} has UUID ${group.uuid}. The state has UUID ${uuid}.`;
+    return `The volume group ${name} has UUID ${group.uuid}, but the UUID recorded in the state is ${uuid}.`;
   const devices = knownEntries(recorded.device_uuids).flatMap(([path, expected]) => {
     const [device, location] = [facts.devices.get(path), group.physicalVolumes.get(expected)];
     // It is harmless if two physical volumes of the same group swap their device names.
@@ -64,7 +64,7 @@ export function describeLvmMismatch(
     return device === undefined || isMember || location === undefined
       ? []
       : [
-          `${path} is not in the volume group ${name}. Its physical volume with UUID ${expected} is now ${location}.`,
+          `${path} is not in the volume group ${name}. The physical volume that was recorded for this path (UUID ${expected}) is now at ${location}.`,
         ];
   });
   const managed = new Map(knownEntries(target.volumes));
@@ -72,7 +72,9 @@ export function describeLvmMismatch(
     const actual = group.volumes.get(volume)?.uuid ?? expected;
     return actual === expected || !managed.has(volume)
       ? []
-      : [`The logical volume ${name}/${volume} has UUID ${actual}. The state has UUID ${expected}.`];
+      : [
+          `The logical volume ${name}/${volume} has UUID ${actual}, but the UUID recorded in the state is ${expected}.`,
+        ];
   });
   return [...devices, ...volumes].join(" ") || undefined;
 }

@@ -52,7 +52,7 @@ export const mountKind = defineStorageStep(
   {
     name: "mount",
     description:
-      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, Conn3x tests such an entry by mounting it in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
+      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, Conn3x verifies the entry with a test mount in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
     example: `step "cache" {
   mount {
     path    = "/var/cache/web"
@@ -198,7 +198,7 @@ function findPreconditionError(
   const { desired, facts, prior } = request;
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || desired.path === "/")) {
-    const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. Set "source" to that file system, or unmount it first.`;
+    const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. To manage the existing mount, set "source" to its source. Otherwise, unmount it first.`;
     return errorAt("path", "mount-point-in-use", "Mount point is already in use", detail);
   }
   return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;

@@ -153,10 +153,14 @@ function bootTest(request: DesiredAndCurrentMount, entry: FstabEntry): readonly 
 }
 
 const checkPaths = (entry: FstabEntry): Operation =>
-  slowScript(`verify that the paths of the mount ${entry.path} are safe`, refuseReplaceablePaths(entry), {
-    advice:
-      "Use paths in directories that only root can write to, or set allow_replaceable_paths = true if you trust the other users.",
-  });
+  slowScript(
+    `verify that other users cannot replace the paths used to mount ${entry.path}`,
+    refuseReplaceablePaths(entry),
+    {
+      advice:
+        "Use paths in directories that only root can write to, or set allow_replaceable_paths = true if you trust the other users.",
+    },
+  );
 
 function liveOperations(request: DesiredAndCurrentMount, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;

@@ -47,7 +47,7 @@ export const mountSettings = {
       "The file system to mount. This can be a device, `UUID=…`, `LABEL=…`, a share such as `server:/export`, an image file, the source directory of a bind mount, or `tmpfs`.",
     check: matching(
       /^[^-~\s"][^"\n]*$/,
-      'a device, a tag such as "LABEL=data" without inner quotes, an absolute path or a share',
+      'a device, an absolute path, a network share, or a tag such as "LABEL=data" with no quotes around its value',
     ),
   }),
   type: string({
@@ -80,13 +80,13 @@ export const mountSettings = {
     optional: true,
     observed: true,
     description:
-      "Whether the file system is currently mounted. Defaults to `true`. If this is unset and `options` contains `noauto` or `x-systemd.automount`, the file system may be either mounted or unmounted. This setting does not affect mounting at boot, which depends only on `options`.",
+      "Whether the file system should be mounted now. Defaults to `true`, unless `options` contains `noauto` or `x-systemd.automount`, in which case both the mounted and the unmounted state are accepted. This setting does not affect mounting at boot, which depends only on `options`.",
   }),
   allow_replaceable_paths: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also lets you omit `nosuid` and `nodev` when you mount an image file that other users can modify. Defaults to `false`, in which case Conn3x refuses to write or mount such an entry.",
+      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also lets you omit `nosuid` and `nodev` when you mount an image file that other users can modify. Defaults to `false`, in which case Conn3x neither mounts these unsafe entries nor writes them to `/etc/fstab`.",
   }),
   uuid: deviceUuid,
   boot_error: string({

@@ -53,7 +53,7 @@ export const deviceMissing = bool({
   computed: true,
   observed: true,
   description:
-    "Whether the disk recorded in the state is detached from the host. The value is true while it is detached, and null otherwise. The state keeps the disk's UUID in the meantime.",
+    "True if the disk recorded in the state is not attached to the host, and null otherwise. The disk's UUID remains in the state while the disk is detached.",
 });
 
 type DeviceIdentityAttributes = {

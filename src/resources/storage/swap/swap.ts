@@ -71,7 +71,7 @@ export const swapKind = defineStorageStep(
 function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSettings>): Problems {
   if (typeof path !== "string" || !path.startsWith("/dev/") || typeof size !== "string") return [];
   const detail =
-    'The setting "size" applies only to swap files, because a swap device is always used in full. Remove "size".';
+    'The setting "size" applies only to swap files, because swap on a device always uses the entire device. Remove "size".';
   return [errorAt("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
 }
 
@@ -98,7 +98,7 @@ function findPreconditionError({
   if (device.state === "missing")
     return desired.size === null ? refuse('does not exist. To create a swap file, set "size"') : undefined;
   if (!device.isFile && desired.size !== null)
-    return refuse('is a device, which is always used in full. Remove "size"');
+    return refuse('is a device, and swap always uses the entire device. Remove "size"');
   if (isSwap(facts)) return undefined;
   if (device.state === "used")
     return refuse(

@@ -148,7 +148,7 @@ function warnIfBuiltIn(
   { builtIn }: KernelModuleFacts,
 ): readonly Diagnostic[] {
   if (!builtIn || (state !== "blocked" && knownEntries(options).length === 0)) return [];
-  const detail = `${name} is built into the running kernel, so it cannot be blocked and reads its parameters from the kernel command line. This step only affects kernels that provide it as a loadable module.`;
+  const detail = `${name} is built into the running kernel, so it cannot be blocked, and its parameters must be set on the kernel command line. This step takes effect only if the host boots a kernel in which the module is loadable.`;
   return [warningAt("name", "kernel-module-built-in", "Module is built into the kernel", detail)];
 }
 

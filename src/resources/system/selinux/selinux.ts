@@ -175,7 +175,7 @@ function warnOfReboot({ mode }: Settings<SelinuxSettings>, facts: SelinuxFacts):
       "mode",
       "selinux-mode-requires-reboot",
       "SELinux mode change requires a reboot",
-      `SELinux will be ${reachableMode(mode, facts)} until the host is rebooted.`,
+      `The SELinux mode will be ${reachableMode(mode, facts)} until the host is rebooted.`,
     ),
   ];
 }

@@ -55,13 +55,13 @@ export const sysctlSettings = {
     optional: true,
     default: false,
     description:
-      "Whether to accept a parameter that the running kernel does not support. Such a parameter is only written to the file. Defaults to `false`, which makes it an error.",
+      "Whether to accept a parameter that the running kernel does not support. If this is `true`, an unsupported parameter is written to the file but not applied. Defaults to `false`, in which case an unsupported parameter causes an error.",
   }),
   effective: string({
     computed: true,
     reveals: ["value"],
     description:
-      "The value that the kernel reported after `value` was set. The two differ if the kernel rounds the value, which is not treated as drift.",
+      "The value that the kernel reported after `value` was set. It differs from `value` if the kernel rounds the number. This difference is not treated as drift.",
   }),
   on_remove: onRemove,
 };

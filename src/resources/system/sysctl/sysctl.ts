@@ -88,7 +88,7 @@ export const sysctlKind = defineStep({
   },
   display: {
     hidden: ["effective"],
-    removal: () => "is removed from its file, and keeps its value until the next boot",
+    removal: () => "is removed from its file, but the running kernel keeps the value until the next boot",
   },
   execution: {
     batch: { group: () => "sysctl", predict: predictFacts },
