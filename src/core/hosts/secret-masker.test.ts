@@ -164,7 +164,7 @@ describe.each(["status", "connection"] as const)("when programs fail with a %s e
       ...read.diagnostics,
       ...end.diagnostics,
     ]);
-    expect(text).not.toContain("defect");
+    expect(text).not.toContain("bug in Conn3x");
     // An assertion does not connect.
     if (fails === "connection" && type !== "conn3x_assert") expect(text).toContain("(sensitive value)");
   });
