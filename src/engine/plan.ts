@@ -90,6 +90,8 @@ export interface PlannedChange {
   readonly host: string | undefined;
   /** If the step uses `for_each`, its `each.key`. Unlike `key`, this does not include the host name. */
   readonly ownKey?: string;
+  /** Set for a handler that has the same name as a step of its circuit. */
+  readonly sharesStepName?: true;
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;

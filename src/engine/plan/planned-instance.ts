@@ -109,7 +109,7 @@ export function toPlannedChange(
   read?: RefreshedInstance,
 ): PlannedChange {
   const { subject, type, existing, key, loaded, resource, decision } = instance;
-  const { address, circuit, member, role, host, ownKey } = subject;
+  const { address, circuit, member, role, host, ownKey, sharesStepName } = subject;
   const marks = withDerivedMarks(type.schema, instance.marks);
   const oldMarks = withDerivedMarks(type.schema, existing?.marks ?? []);
   const before =
@@ -130,6 +130,7 @@ export function toPlannedChange(
     role,
     host,
     ...(ownKey === undefined ? {} : { ownKey }),
+    ...(sharesStepName && { sharesStepName }),
     ...(instance.deposed === undefined ? {} : { deposed: instance.deposed }),
     ...(loaded === undefined ? {} : { repetition: repetitionKind(loaded) }),
     decision: markDecision(decision, [...marks, ...oldMarks]),

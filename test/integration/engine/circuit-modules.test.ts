@@ -13,6 +13,7 @@ import { startRun } from "../../../src/engine/run.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
 import { type PlainObject, toPlain } from "../../../src/values/plain-data.ts";
+import { displayName } from "../../../src/values/step-name.ts";
 import { localSessions } from "../../engines/local-sessions.ts";
 
 let directory: string;
@@ -89,6 +90,17 @@ test("runs a module and its handlers at the position of the call, and keeps the 
   expect(log.join(" ")).toBe(
     "a:first a:early a:inner a:own a:last a:late b:first b:early b:inner b:own b:last b:late",
   );
+});
+
+test("gives distinct names to the planned changes of a step and a handler that share a name", async () => {
+  writeModule("m", step("x", "notify = [handler.x]") + handler("x"));
+  const { changes } = await apply(web(call("m")));
+  expect(
+    changes
+      .filter(({ host }) => host === "a")
+      .map(displayName)
+      .sort(),
+  ).toEqual(["web / m / x (handler) on a", "web / m / x on a"]);
 });
 
 const printed = block(

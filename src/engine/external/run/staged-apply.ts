@@ -82,11 +82,18 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
 }
 
 function emitSkippedEvent(
-  { address, host, circuit, member, ownKey }: PlannedChange,
+  { address, host, circuit, member, ownKey, sharesStepName }: PlannedChange,
   because: string,
   events: EventSink,
 ): void {
-  const subject = { address, host, circuit, member, ...(ownKey === undefined ? {} : { ownKey }) };
+  const subject = {
+    address,
+    host,
+    circuit,
+    member,
+    ...(ownKey === undefined ? {} : { ownKey }),
+    ...(sharesStepName && { sharesStepName }),
+  };
   events({ kind: "apply_skipped", subject, because, at: now() });
 }
 
