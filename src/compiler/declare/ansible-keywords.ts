@@ -5,6 +5,8 @@
  * Source: Ansible's reference, "Playbook Keywords".
  */
 
+import { suggestName } from "../../diagnostics/suggestions.ts";
+
 const loopAdvice = "Use for_each, with each.key and each.value.";
 
 const sharedKeywordAdvice = [
@@ -123,6 +125,6 @@ export function findArgumentAdvice(
   }
   const setting = settingByAnsibleArgument.get(`${kind}.${name}`) ?? settingByAnsibleArgument.get(name);
   return setting !== undefined && settings.includes(setting)
-    ? { setting, advice: `Did you mean "${setting}"?` }
+    ? { setting, advice: suggestName(setting) }
     : undefined;
 }

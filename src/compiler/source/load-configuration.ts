@@ -1,11 +1,13 @@
 /**
  * @module Reads a configuration directory.
  */
+
 import { readdir, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
+import { suggestName } from "../../diagnostics/suggestions.ts";
 import type { Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { checkConfiguredPath, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
@@ -91,7 +93,7 @@ const unprefixedPathError = (source: string, block: Block): Diagnostic =>
   errorDiagnostic(
     "module-not-found",
     "Module not found",
-    `The path of a local module must start with ./ or ../. Did you mean "./${source}"?`,
+    `The path of a local module must start with ./ or ../. ${suggestName(`./${source}`)}`,
     { range: findSourceExpression(block) ?? block.header },
   );
 
