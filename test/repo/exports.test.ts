@@ -35,6 +35,7 @@ const forTests = [
   "renderCodeBlock",
   "lookUpChecksum",
   "matchesAnyPattern",
+  "attributeToHost",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>

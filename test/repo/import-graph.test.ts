@@ -75,8 +75,8 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   saved: ["state", "evaluate", "select", "plan"],
 };
 
-/** The modules directly in `src/engine` that its folders may import. They define the data that passes between the stages. */
-const sharedEngineModules = ["apply-outcome", "event", "event-id", "plan"];
+/** The modules directly in `src/engine` that its folders may import. They define or parse the data that passes between the stages. */
+const sharedEngineModules = ["apply-outcome", "event", "event-object-id", "plan", "step-address"];
 
 function parseTable(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
   return new Map(Object.entries(table).map(([layer, allowed]) => [layer, allowed.match(/\S+/g) ?? []]));

@@ -15,7 +15,7 @@ const formatBothWays = (error: unknown) =>
 test("reports the error type and location, and explains how to enable the stack trace", () => {
   const [line, trace] = formatBothWays(catchError(() => (undefined as unknown as string[]).length));
   expect(line).toMatch(
-    /^\nError: Internal error in Conn3x: TypeError at .*unexpected\.test\.ts:\d+:\d+\)?\nThis is a bug in Conn3x\. Run the command again with CONN3X_TRACE=1 /,
+    /^\nError: Internal error in Conn3x: TypeError at .*unexpected-error\.test\.ts:\d+:\d+\)?\nThis is a bug in Conn3x\. Run the command again with CONN3X_TRACE=1 /,
   );
   expect(trace!.match(/^ +at /gm)!.length).toBeGreaterThan(1);
 });
