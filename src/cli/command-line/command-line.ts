@@ -6,8 +6,8 @@ import { CommanderError, InvalidArgumentError, Option, Command as Parser } from 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { type ArgumentSpec, type CommandDefinition, type CommandRegistry, formatUsage } from "../command.ts";
 import { type DeclaredOptionNames, normalizeArguments } from "./arguments.ts";
-import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./command-line-problems.ts";
 import type { OptionSpec, ParsedOptions, RepeatableOptionValues } from "./option.ts";
+import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./usage-errors.ts";
 
 /** The result of parsing a command line: a command to run, help text to print, or an error. */
 export type ParsedCommandLine =

@@ -60,8 +60,8 @@ import {
 import { createDirectory, setDirectoryMetadata } from "./create.ts";
 import {
   buildContentsProbe,
+  type DriftedDirectoryEntries,
   describePurgedEntries,
-  type EntriesToFixOrPurge,
   type PlannedDirectory,
   parseContents,
   planContents,
@@ -74,7 +74,7 @@ import { removeExtraEntries } from "./purge.ts";
 import { setMetadataRecursively } from "./recurse.ts";
 import { type DirectorySettings, directorySettings } from "./schema.ts";
 
-type DirectoryFacts = (PathFacts & EntriesToFixOrPurge) | DanglingLink;
+type DirectoryFacts = (PathFacts & DriftedDirectoryEntries) | DanglingLink;
 
 const directoryQuery: FactQuery<DirectoryFacts, PathQueryKey, Planned<DirectorySettings>> = {
   subject: pathSubject,

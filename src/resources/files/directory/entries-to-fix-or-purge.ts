@@ -37,7 +37,7 @@ import type { DirectorySettings } from "./schema.ts";
  * The files and subdirectories that a `directory` step needs to change or delete, as relative paths. A field is
  * undefined if the host was not searched for it.
  */
-export interface EntriesToFixOrPurge {
+export interface DriftedDirectoryEntries {
   /** The files and subdirectories that have the wrong owner, group or mode, which `recurse` will fix. */
   readonly differing?: readonly string[];
   /**
@@ -111,7 +111,7 @@ function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
 export function parseContents(
   { status, stdout: output, stderr }: CommandResponse,
   found: PathFacts,
-): PathFacts & EntriesToFixOrPurge {
+): PathFacts & DriftedDirectoryEntries {
   const { facts, rest } = takeOwnerAliases(output, found);
   if (status !== 0) {
     throw new ResponseError(`could not be searched: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`);
