@@ -2,8 +2,8 @@ import { lstat, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { withHeader, withJsonHeader } from "./generated-file-header.ts";
 import { planOutputs } from "./generated-file-changes.ts";
+import { withHeader, withJsonHeader } from "./generated-file-header.ts";
 import { checkOutputs, writeOutputs } from "./write-generated-files.ts";
 
 const generated = (content: string, source = "main.circuit.hcl") => withHeader(source, content);

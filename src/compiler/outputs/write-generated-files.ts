@@ -7,7 +7,12 @@ import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
-import { type GeneratedFileAction, type GeneratedFileChanges, mayBeOutput, planOutputs } from "./generated-file-changes.ts";
+import {
+  type GeneratedFileAction,
+  type GeneratedFileChanges,
+  mayBeOutput,
+  planOutputs,
+} from "./generated-file-changes.ts";
 
 /** Returns the changes that {@link writeOutputs} would make, without modifying any file. */
 export async function checkOutputs(
