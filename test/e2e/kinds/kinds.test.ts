@@ -206,6 +206,16 @@ describeLab("kinds", () => {
       );
     });
 
+    test("reports the exit status and the log of a service that stops right after it starts", async () => {
+      // ExecStartPost delays the end of the start job, so the main process has always exited by then.
+      const unit = `[Service]\\nExecStart=/bin/sh -c 'echo no such port; sleep 0.3; exit 3'\\nSuccessExitStatus=3\\nExecStartPost=/bin/sleep 1\\n[Install]\\nWantedBy=multi-user.target\\n`;
+      await host().must(`printf "${unit}" >/etc/systemd/system/shop.service`);
+      const applied = await apply("service", { name: "shop", running: true, enabled: true });
+      expect(problem(applied)).toMatch(
+        /Service "shop" exited [\d.]+ s after it started \(status 3\)[\s\S]*no such port/,
+      );
+    });
+
     test.each([
       ["simple", "", "/bin/false", false],
       ["simple", "Restart=on-failure\\n", "/bin/sh -c 'sleep 0.3; exit 1'", false],
