@@ -11,7 +11,7 @@ export const analyzerOptions = [
     value: "NAME|FILE",
     check: (text) =>
       text.split(",").includes("")
-        ? `must not contain an empty analyzer name, but is ${JSON.stringify(text)}`
+        ? `must not contain an empty analyzer name, but the value is ${JSON.stringify(text)}`
         : undefined,
     description:
       "Run an additional analyzer: security, reliability, rollout, a plug-in or a file. Repeat the option or use commas for several analyzers",

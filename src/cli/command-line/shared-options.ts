@@ -210,7 +210,7 @@ const rejectEmptyNames =
   (noun: string) =>
   (text: string): string | undefined =>
     splitPatterns([text]).includes("")
-      ? `must not contain an empty ${noun}, but is ${JSON.stringify(text)}`
+      ? `must not contain an empty ${noun}, but the value is ${JSON.stringify(text)}`
       : undefined;
 
 /** The options that restrict a command to part of the configuration. */

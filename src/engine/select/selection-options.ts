@@ -75,7 +75,7 @@ export const splitPatterns = (options: readonly string[]): readonly string[] =>
 /** Returns an error message if a `-limit` value contains an empty pattern, which must not be mistaken for all hosts. */
 export const validateLimit = (text: string): string | undefined =>
   splitPatterns([text]).some((pattern) => stripPatternPrefix(pattern) === "")
-    ? `must not contain an empty host pattern, but is ${JSON.stringify(text)}`
+    ? `must not contain an empty host pattern, but the value is ${JSON.stringify(text)}`
     : undefined;
 
 /** Splits a string at a separator and trims the parts. Separators inside quotes, as in `site["a,b"]`, are preserved. */

@@ -108,14 +108,14 @@ export const certificateSettings = {
   ca_path: string({
     optional: true,
     description:
-      "The path on the host of the CA certificate to sign with. If omitted, the certificate is self-signed.",
+      "The path to the signing CA's certificate on the host. If omitted, the certificate is self-signed.",
     check: hostPath,
   }),
   ca_key_path: string({
     optional: true,
     hostEffect: false,
     description:
-      "The path on the host of the CA's private key. Signing fails if this file or `ca_path` can be modified by a user other than root, the effective user, `key_owner` or a system account.",
+      "The path to the CA's private key on the host. Signing fails if this file or `ca_path` can be modified by a user other than root, the effective user, `key_owner` or a system account.",
     check: hostPath,
   }),
   common_name: string({
