@@ -109,7 +109,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     const shown = stdout + stderr;
     expect(status, shown).toBe(1);
     // Confirms that the programs ran and that their failures were reported.
-    for (const part of ["status 5", "status 6", "failed validation", "proxy-says-so"])
+    for (const part of ["status 5", "status 6", "File validation failed", "proxy-says-so"])
       expect(shown).toContain(part);
     const log = readFileSync(join(workspace.directory, "engine.log"), "utf8");
     expect(log).toContain("conn3x");
