@@ -36,6 +36,7 @@ export function renderTerminalSvg(output: string): string {
   );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
+    "<title>Terminal output of conn3x plan</title>",
     `<rect width="${width}" height="${height}" rx="6" fill="#0d1117"/>`,
     `<g font-family="Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="${fontSize}" fill="#e6edf3">`,
     ...rows,
