@@ -52,7 +52,10 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     summary: "Invalid constant condition",
     detail: "must refer to at least one object",
   },
-  "rejects a label on a lifecycle block": { text: step('lifecycle «"n"» {}'), ...unexpectedLabel("lifecycle") },
+  "rejects a label on a lifecycle block": {
+    text: step('lifecycle «"n"» {}'),
+    ...unexpectedLabel("lifecycle"),
+  },
   "rejects a label on a drift block": { text: step('drift «"n"» {}'), ...unexpectedLabel("drift") },
   "rejects a label on a retries block": { text: step('retries «"n"» {}'), ...unexpectedLabel("retries") },
   "rejects a label on a step's ssh block": { text: step('ssh «"n"» {}'), ...unexpectedLabel("ssh") },
