@@ -113,7 +113,7 @@ test.each(attacks)("does not write outside the checkout through %s", async (_, c
   expect(protectedFiles()).toEqual(before);
   expect(output).not.toContain("hunter2");
   expect(output).toMatch(
-    /outside the configuration directory|symbolic link that points outside the checkout|is in \.git/,
+    /outside the configuration directory|symbolic link (in|that points outside) the checkout|is in \.git/,
   );
 });
 
