@@ -90,7 +90,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     ["tutorials/fleet.md", [0, 0, 1, 0, 0]],
     ["guides/migrate-from-ansible.md", [0, 0, 0]],
   ])("%s", async (page, expected) => {
-    const directory = createConfigDirectory(page);
+    const directory = createConfigDirectory(page.replace("/", "-"));
     const statuses: number[] = [];
     await followPage(page, {
       directory,
