@@ -2,8 +2,10 @@
  * @module Defines the types that describe the planned action for a resource instance and the reasons for it. They are
  * used for planning, for the JSON plan and for the terminal output.
  */
+
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
+import type { FileDiff } from "./file-diff.ts";
 
 /**
  * A difference in one setting. Lists are compared by position and maps by key. An added or removed element is a single
@@ -138,6 +140,8 @@ export interface Decision {
    * resource's attributes.
    */
   readonly contents?: ContentChange;
+  /** The lines that change in the files that the step edits. Read them with {@link listFileDiffs}. */
+  readonly fileDiffs?: readonly FileDiff[];
   /**
    * A hash of the names of everything that creating this resource will delete from the host. The apply uses it to
    * verify that it deletes only the items shown in the plan.
@@ -167,3 +171,7 @@ export interface Decision {
   /** The dependencies that the same plan also changes, sorted by address. Only set for an update or replacement. */
   readonly dependencies?: readonly DependencyChange[];
 }
+
+/** Returns the file diffs that the apply makes. The diff of a removal is omitted if the object is kept on the host. */
+export const listFileDiffs = ({ fileDiffs = [], keeps }: Decision): readonly FileDiff[] =>
+  fileDiffs.filter(({ isRemoval }) => !isRemoval || keeps === undefined);

@@ -2,6 +2,7 @@
  * @module Merges identical changes on several hosts into one plan entry. Attributes that are expected to vary by host
  * (`id`, `revision`, `triggers` and `ssh`) are ignored in the comparison.
  */
+
 import { describeDataLoss } from "../../core/index.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { PlannedChange } from "../../engine/index.ts";
@@ -10,8 +11,10 @@ import { getPath } from "../../values/nested-values.ts";
 import type { Path } from "../../values/path.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ChangeReasonLookups, describeChange } from "./change-description.ts";
+import { renderFileDiffs } from "./file-diff-lines.ts";
 import { instanceFromAddress } from "./parse-resource-address.ts";
 import type { PlanOutputLine } from "./plan-line.ts";
+import { lineText } from "./plan-line.ts";
 import { listReplacementSteps } from "./replacement-operations.ts";
 import { renderResourceBlock } from "./resource-block.ts";
 import { differsByHostText } from "./value-diff.ts";
@@ -131,6 +134,7 @@ function describeEntry(
       ...(dataLoss === undefined ? [] : [`  ${dataLoss}`]),
       ...shown,
       ...more,
+      ...renderFileDiffs(change).map((each) => `  ${lineText(each)}`),
     ],
   };
 }

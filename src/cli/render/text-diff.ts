@@ -34,7 +34,7 @@ export function textDiff(before: string, after: string, depth: number): PlanOutp
  * Strips the leading `+`, `-` or space from a diff line. In a changed line, trailing whitespace is made visible because
  * it may be the only difference.
  */
-function revealTrailingWhitespace(marked: string): string {
+export function revealTrailingWhitespace(marked: string): string {
   const text = marked.slice(1);
   const end = parseLineMark(marked) === " " ? text.length : text.trimEnd().length;
   return (

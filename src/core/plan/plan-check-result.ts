@@ -21,6 +21,7 @@ export interface PlanCheckResult {
   readonly found?: NonNullable<Decision["found"]>;
   readonly existing?: NonNullable<Decision["existing"]>;
   readonly contents?: Decision["contents"];
+  readonly fileDiffs?: Decision["fileDiffs"];
   readonly removing?: NonNullable<Decision["removing"]>;
   /** The planned object, including values that became known by reading the host. */
   readonly planned?: Value;

@@ -92,7 +92,7 @@ export async function checkPlan(
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
   const isNew = readsHost(kind) && isNewObject(decision.action, prior, object);
   const needs = kind.needs?.(object, local) ?? [];
-  if (kind.planCheck === undefined && needs.length === 0 && !isNew)
+  if (kind.planCheck === undefined && kind.diffFiles === undefined && needs.length === 0 && !isNew)
     return checkPrivilegeEscalation(context, session);
   try {
     const [found, warning, ...needed] = await Promise.all([
@@ -103,20 +103,15 @@ export async function checkPlan(
     const removals = getPlannedRemovals(context, host, kind);
     const others = context.plannedChanges.hasOthers(host, instance);
     const run = getRunContext(context, session);
+    const stored = isNull(prior)
+      ? undefined
+      : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
     const checked = [
       ...(warning === undefined ? [] : [warning]),
       ...withholdContents(
         kind,
         kind.planCheck?.(object, found, {
-          ...(isNull(prior)
-            ? {}
-            : {
-                prior: withExplicitSettingsOnly(
-                  kind,
-                  plainObject(prior),
-                  decodePrivate(kind.schema, priorPrivate),
-                ),
-              }),
+          ...(stored && { prior: stored }),
           removals: removals,
           hasOtherChanges: others,
           ...run,
@@ -130,6 +125,12 @@ export async function checkPlan(
       ...getSideEffects(kind, found, object, removals),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
+      fileDiffs:
+        found.state === "present"
+          ? kind.diffFiles?.(found.facts, object, (known) =>
+              kind.operate(known, found, isNew ? undefined : stored, undefined, removals),
+            )
+          : undefined,
       ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
       ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
       ...(creating && kind.predict !== undefined

@@ -13,6 +13,7 @@ import {
   type InstancePlanInput,
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
+import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -58,6 +59,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
+    const fileDiffs = getVisibleFileDiffs(request, [removalResult, checkResult]);
     return {
       planned: checkResult.planned ?? planned,
       decision: {
@@ -65,6 +67,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
         ...(existing === undefined ? {} : { existing }),
         ...(contents === undefined ? {} : { contents }),
+        ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
         ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
         ...(besides.length === 0 ? {} : { besides }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
@@ -89,6 +92,22 @@ export async function planResource(context: ProviderContext, request: PlanReques
       diagnostics: [toDiagnostic(error)],
     };
   }
+}
+
+/**
+ * Returns the file diffs that the plan may store. With `-untrusted` there are none, because even the number of changed
+ * lines reveals something about a file.
+ */
+function getVisibleFileDiffs(
+  { sensitivePaths = [] }: PlanRequest,
+  results: readonly (PlanCheckResult | undefined)[],
+): readonly FileDiff[] {
+  if (isCheckoutUntrusted()) return [];
+  const diffs = results.flatMap((result) => result?.fileDiffs ?? []);
+  const hasSecret = sensitivePaths.some(
+    ([first]) => first === undefined || ("attribute" in first && isContentAttribute(first.attribute)),
+  );
+  return hasSecret ? diffs.map((diff) => hideFileDiff(diff, "sensitive")) : diffs;
 }
 
 /**

@@ -20,7 +20,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import {
   checkRelatedObject,
@@ -43,7 +43,7 @@ export async function checkRemoval(
   decision: Decision,
   planned: Value,
 ): Promise<PlanCheckResult> {
-  if (kind.role === "action" || (kind.removalSettings === undefined && kind.leftover === undefined))
+  if (kind.role === "action" || (kind.removalSettings ?? kind.leftover ?? kind.diffFiles) === undefined)
     return emptyCheckResult;
   if (forgets || isNull(prior) || wasSkipped(getFields(prior)) || !endsManagement(decision, planned))
     return emptyCheckResult;
@@ -54,19 +54,38 @@ export async function checkRemoval(
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.failedSessions.has(session)) return emptyCheckResult;
     const look = kind.leftover?.(stored);
-    const [checkResult, left] = await Promise.all([
+    const [checkResult, left, fileDiffs] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
         data,
         mayFollow,
       }),
       look === undefined ? [] : checkRelatedObject(context, session, look),
+      diffRemoval(context, kind, session, prior, data),
     ]);
-    return { ...checkResult, diagnostics: [...checkResult.diagnostics, ...left] };
+    return { ...checkResult, fileDiffs, diagnostics: [...checkResult.diagnostics, ...left] };
   } catch (error) {
     if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;
   }
+}
+
+/** Returns the lines that removing the object changes in the files that its step edits. */
+async function diffRemoval(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  session: Session,
+  prior: Value,
+  data: PrivateData,
+): Promise<PlanCheckResult["fileDiffs"]> {
+  if (kind.diffFiles === undefined) return undefined;
+  const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
+  if (found.state !== "present") return undefined;
+  const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
+  const removed = withRemovableMembers({ context, session, kind }, applied, data);
+  return kind
+    .diffFiles(found.facts, removed, (known) => kind.remove(known, found, data.holderMade))
+    .map((diff) => ({ ...diff, isRemoval: true }));
 }
 
 interface StoredObjectRemoval {

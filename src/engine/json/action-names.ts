@@ -3,8 +3,11 @@
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/#planned-change,
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
+
 import { describeDataLoss } from "../../core/index.ts";
+import type { FileDiff } from "../../revision/file-diff.ts";
 import type { InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
+import { listFileDiffs } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 
@@ -70,8 +73,21 @@ export const getUiReason = (change: PlannedChange): string | undefined =>
 /** Returns the Conn3x-specific JSON fields that explain why a change is planned and whether it loses data. */
 export function reasonData(change: PlannedChange) {
   const dataLoss = describeDataLoss(change);
-  return { ...decisionData(change), ...(dataLoss === undefined ? {} : { data_loss: dataLoss }) };
+  const fileDiffs = listFileDiffs(change.decision).map(fileDiffData);
+  return {
+    ...decisionData(change),
+    ...(dataLoss === undefined ? {} : { data_loss: dataLoss }),
+    ...(fileDiffs.length === 0 ? {} : { file_diffs: fileDiffs }),
+  };
 }
+
+const fileDiffData = ({ path, action, removedLines, addedLines, hunks, hidden }: FileDiff) => ({
+  ...(path === undefined ? {} : { path }),
+  action,
+  removed_lines: removedLines,
+  added_lines: addedLines,
+  ...(hidden === undefined ? { hunks: hunks.map((hunk) => ({ ...hunk })) } : { hidden }),
+});
 
 const decisionData = ({
   decision: { reasons, keeps, found, besides, dependencies = [] },

@@ -25,6 +25,7 @@ import {
   toPlannedChange,
 } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { hideSensitiveFileDiffs } from "./sensitive-file-diffs.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
@@ -99,10 +100,12 @@ export function assemblePlan(
   const plan: Plan = {
     mode,
     isPartial: selection.isPartial,
-    changes: [...deletes, ...others]
-      .map((instance) => keepIfShared(instance, shared))
-      .map((instance) => toChange(instance, { moves, refreshed }))
-      .map((change) => withDependants(change, dependants)),
+    changes: hideSensitiveFileDiffs(
+      [...deletes, ...others]
+        .map((instance) => keepIfShared(instance, shared))
+        .map((instance) => toChange(instance, { moves, refreshed }))
+        .map((change) => withDependants(change, dependants)),
+    ),
     ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),
     outputs,
@@ -131,13 +134,13 @@ export function assemblePlan(
 
 /**
  * Converts newly planned instances to changes that can be displayed while planning is still in progress. Replacements
- * are omitted.
+ * are omitted, and so are edits of files, whose diffs may have to be hidden because of an instance that is planned later.
  */
 export function toPlanPart(
   planning: PlannerWorkingState,
   instances: readonly PlannedInstance[],
 ): StreamedResourceChanges {
-  const settled = instances.filter(({ decision }) => decision.action !== "replace");
+  const settled = instances.filter(({ decision }) => decision.action !== "replace" && !decision.fileDiffs);
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
   const others = [...referred].flatMap((address) => planning.planned.get(address) ?? []);
   return {

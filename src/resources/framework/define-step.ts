@@ -19,12 +19,14 @@ import {
 import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { StepKind } from "./kind.ts";
+import { hasUnknown } from "./known-setting-values.ts";
 import type { Refusal } from "./operation.ts";
 import type { PlanContext } from "./plan-context.ts";
 import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import { buildHostResourceSchema } from "./settings.ts";
 import type { BatchStep, PreparedBatchStep, UntypedStepBatchHooks } from "./step-batch.ts";
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
+import { diffEditedFiles } from "./text/file-diffs.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
 /**
@@ -196,7 +198,7 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { plan = {} }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { localTree, needs, sideEffects, contents, predict } = plan;
+  const { localTree, needs, sideEffects, contents, editedFiles, predict } = plan;
   return {
     localTree: localTree && ((config) => localTree(requests.config(config))),
     needs: needs && ((object, localFiles) => needs({ ...requests.plan(object), localFiles })),
@@ -209,6 +211,15 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       }),
     contents:
       contents && ((facts, object, localFiles) => contents({ ...requests.plan(object), facts, localFiles })),
+    diffFiles:
+      editedFiles &&
+      ((facts, object, getOperations) => {
+        // The diff is also shown if the step may be skipped, because the plan must show every possible change.
+        if (requests.settings.known({ ...object, when: null }) === undefined) return [];
+        const known = Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]);
+        const files = editedFiles({ ...requests.object(object), facts });
+        return diffEditedFiles(files, getOperations(Object.fromEntries(known)));
+      }),
     predict:
       predict &&
       ((found, object) =>

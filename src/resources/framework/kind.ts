@@ -8,6 +8,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ChangeContext, ChangeHookInput } from "../../revision/decide-instance-action.ts";
+import type { FileDiff } from "../../revision/file-diff.ts";
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
@@ -238,6 +239,16 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * undefined if there is no change or it cannot be shown.
    */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => ContentChange | undefined;
+  /**
+   * Returns the lines that would change in the files that the step edits, or an empty list while a setting is unknown.
+   *
+   * @param getOperations returns the operations that apply or remove the object, whose unknown attributes are null
+   */
+  readonly diffFiles?: (
+    facts: F,
+    object: PlainObject,
+    getOperations: (known: PlainObject) => readonly Operation[],
+  ) => readonly FileDiff[];
   /**
    * Enables per-item tracking for a list resource, such as a list of SSH keys. Each item can then be adopted or moved
    * to another step individually.

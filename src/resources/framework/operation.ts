@@ -88,6 +88,8 @@ export interface ScriptOperation {
   readonly work?: string;
   /** Whether the script may drop the connection to the host, as a reboot does. Defaults to false. */
   readonly endsConnection?: boolean;
+  /** The path of the text file that the script deletes, so that the plan can show the lines that are lost. */
+  readonly deletesFile?: string;
 }
 
 /** Runs a user-supplied command on a dedicated SSH channel. */

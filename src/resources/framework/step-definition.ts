@@ -23,6 +23,7 @@ import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts"
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
+import type { EditedFiles } from "./text/file-diffs.ts";
 import type {
   Config,
   Desired,
@@ -500,6 +501,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   readonly contents?: (
     request: PlanRequest<S> & { readonly facts: F; readonly localFiles: LocalFiles },
   ) => ContentChange | undefined;
+  /**
+   * Returns the current content of the files that the step edits, by path. The plan then calls `apply` or `delete`
+   * without running the operations, and shows the lines that they would change in these files.
+   */
+  readonly editedFiles?: (request: ObjectRequest<S> & { readonly facts: F }) => EditedFiles;
   /**
    * Returns the computed attributes of a new object that can already be determined from the facts.
    *

@@ -13,6 +13,7 @@ import { isElements } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
+import { renderFileDiffs } from "../file-diff-lines.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
@@ -46,6 +47,15 @@ export function renderRowBody(
   effect: ChangeEffect,
   expand: boolean,
 ): readonly PlanOutputLine[] {
+  const diffs = renderFileDiffs(change);
+  return [...renderSettings(change, effect, expand), ...(effect === "recorded" ? [] : diffs)];
+}
+
+function renderSettings(
+  change: PlannedChange,
+  effect: ChangeEffect,
+  expand: boolean,
+): readonly PlanOutputLine[] {
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
@@ -54,9 +64,9 @@ export function renderRowBody(
         ...detailLines(change, before, expand),
       ];
     case "replaced":
-      return [...renderRowBody(change, "updated", expand), ...renderAdoptedReplacement(change)];
+      return [...renderSettings(change, "updated", expand), ...renderAdoptedReplacement(change)];
     case "taken_over":
-      if (change.importing !== undefined) return renderRowBody(change, "updated", expand);
+      if (change.importing !== undefined) return renderSettings(change, "updated", expand);
       return decision.existing === undefined
         ? []
         : [
@@ -97,7 +107,7 @@ function detailLines(
  */
 function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLine[] {
   if (change.decision.found !== "different") return [];
-  const lines = renderRowBody(change, "taken_over", false).map((each) => ({
+  const lines = renderSettings(change, "taken_over", false).map((each) => ({
     ...each,
     depth: each.depth + 1,
   }));
@@ -105,15 +115,18 @@ function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLin
 }
 
 /** Returns the names of the user-facing settings of a resource, in schema order. */
-function listConfigurableSettings({ type, after, before }: PlannedChange): readonly string[] {
+function listConfigurableSettings({ type, after, before, decision }: PlannedChange): readonly string[] {
   const kind = kinds.get(type);
   const object = isNull(after) ? before : after;
   if (kind === undefined) return [...getEntries(object).keys()].filter((name) => !metaSettings.has(name));
   const { attributes, blocks } = kind.schema;
+  // The diff of the edited file already shows every line of the content of a block.
+  const isInDiff = (name: string) =>
+    name === "content" && decision.fileDiffs?.some(({ hidden }) => hidden === undefined) === true;
   return [
     ...Object.entries(attributes).flatMap(([name, attribute]) => (isUserSetting(attribute) ? [name] : [])),
     ...Object.keys(blocks),
-  ].filter((name) => !metaSettings.has(name) && !kind.shown?.hidden?.includes(name));
+  ].filter((name) => !metaSettings.has(name) && !kind.shown?.hidden?.includes(name) && !isInDiff(name));
 }
 
 const isUserSetting = ({ required, optional, writeOnly }: AttributeSchema): boolean =>

@@ -34,6 +34,7 @@ import {
   type PlanValueWithMasks,
   unknownSchema,
 } from "../../json/plan-values.ts";
+import { hideSensitiveFileDiffs } from "../../plan/sensitive-file-diffs.ts";
 import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
 import { instanceRemovalReason, resourceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
@@ -99,7 +100,7 @@ export function buildPlan(json: Json, source: PlanConversionInput): Plan {
     ...readPlanTime(json),
     ...readDeferredReads(json),
     changes: withDependencies(
-      sortChanges(changes.map(withPrior), source.configured, json),
+      sortChanges(hideSensitiveFileDiffs(changes.map(withPrior)), source.configured, json),
       source.configured,
     ),
     outputs: Object.entries(objectAt(json, "output_changes")).map(([name, change]) =>

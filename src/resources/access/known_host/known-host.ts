@@ -29,6 +29,7 @@ import {
   editSshFile,
   expandHome,
   isExternalEntry,
+  listEditedSshFile,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
@@ -83,7 +84,7 @@ export const knownHostKind = defineStep({
         ? []
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  plan: { checksHost: false, needs: ({ planned }) => requireAccounts(planned, "user", "user") },
+  plan: { editedFiles: listEditedSshFile, needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   apply: ({ desired, facts }) =>
     isExternalEntry(desired.state, desired.key)
       ? []

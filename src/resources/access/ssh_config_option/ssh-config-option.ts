@@ -38,6 +38,7 @@ import {
   editSshFile,
   expandHome,
   isExternalEntry,
+  listEditedSshFile,
   type OpensshFileFacts,
   sshFileFacts,
   sshFilesLock,
@@ -137,7 +138,11 @@ export const sshConfigOptionKind = defineStep({
         ? []
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user"), check: checkPlan },
+  plan: {
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
+    check: checkPlan,
+    editedFiles: listEditedSshFile,
+  },
   apply({ desired, facts }) {
     const refusals = reportRejectedOption(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;

@@ -124,6 +124,7 @@ export const limitsKind = defineStep({
   },
   plan: {
     modify: ({ diff }) => planRenderedText(diff, { settings: limitsSettings, from: renderedFrom, render }),
+    editedFiles: ({ settings, facts }) => ({ [limitsPath(settings.name)]: facts }),
     needs: ({ planned }) => requireDomainAccount(planned),
     check: ({ planned, facts, context }) => [
       ...checkOpenFiles(planned, facts).map(({ code, summary, detail }) =>

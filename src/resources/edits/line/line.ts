@@ -76,7 +76,7 @@ export const lineKind = defineStep({
         : refuseUnreadableFile(request.settings.path, request),
     upgrade: { version: 1, convert: ({ stored }) => hashStoredId(stored) },
   },
-  plan: { check: checkPlan },
+  plan: { check: checkPlan, editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }) },
   apply: ({ desired, facts, prior }) => writeLine(desired, facts, prior),
   delete: deleteLine,
   import: importByRegexp,

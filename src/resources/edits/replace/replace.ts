@@ -96,6 +96,7 @@ export const replaceKind = defineStep({
         diff.setNew("pending", 0);
     },
     check: checkPlan,
+    editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }),
   },
   apply({ desired, facts, prior }) {
     const isExternallyManaged = desired.pending === null && (prior?.pending ?? 0) > 0;

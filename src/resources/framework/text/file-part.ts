@@ -133,6 +133,12 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
         facts,
       }: RequestWithFileFacts<{ readonly planned: PlannedFilePartSettings<L, V> }>) =>
         checkPlan(part, planned, facts),
+      editedFiles: ({
+        settings,
+        facts,
+      }: RequestWithFileFacts<{ readonly settings: CommonFilePartSettings }>) => ({
+        [writeOptions(part, settings).path]: facts,
+      }),
       needs: ({ planned }: { readonly planned: CommonFilePartSettings }) =>
         planned.create === true ? ownersOfNewFile(planned) : [],
     },

@@ -124,6 +124,7 @@ export const removeText = (
           script: removeFileAt(options.path, { follow: options.follow }),
           purpose: `remove ${options.path}`,
           dedicatedChannel: false,
+          deletesFile: options.path,
         },
       ];
 
@@ -148,7 +149,13 @@ export function writeRemainder(
   const script = removeFileAt(path, { follow, size: backup ? 0 : old.content.length });
   return [
     ...(backup ? write : []),
-    { do: "script", script, purpose: `remove the empty file ${path}`, dedicatedChannel: false },
+    {
+      do: "script",
+      script,
+      purpose: `remove the empty file ${path}`,
+      dedicatedChannel: false,
+      deletesFile: path,
+    },
   ];
 }
 

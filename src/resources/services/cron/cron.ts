@@ -68,6 +68,7 @@ export const cronKind = defineStep({
   },
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
   plan: {
+    editedFiles: ({ settings, facts }) => ({ [cronFile(settings.name)]: facts.table }),
     needs: ({ planned, isSet }) =>
       (["user", "crontab"] as const)
         .filter(isSet)

@@ -88,6 +88,7 @@ export const mountKind = defineStorageStep(
       onFailure: reportReadFailure("mount"),
     },
     plan: {
+      editedFiles: ({ facts }) => ({ [fstabPath]: facts.fstab }),
       modify({ diff }) {
         diff.setNew("boot_error", null);
         if (mayChangeUuid(diff)) diff.setNewComputed("uuid");

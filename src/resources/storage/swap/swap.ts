@@ -56,6 +56,7 @@ export const swapKind = defineStorageStep(
       values: readValues,
       onFailure: reportReadFailure("swap space"),
     },
+    plan: { editedFiles: ({ facts }) => ({ [fstabPath]: facts.fstab }) },
     apply: applySwap,
     delete: removeSwap,
     import: pathImport,

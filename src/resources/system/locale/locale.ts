@@ -77,6 +77,9 @@ export const localeKind = defineStep({
     onFailure: reportReadFailure("locale"),
   },
   preconditions: ({ known, facts }) => known && checkCanGenerate(known.name, facts),
+  plan: {
+    editedFiles: ({ facts: { list, settings } }) => ({ [listPath]: list, [settings.path]: settings.file }),
+  },
   apply: generateLocale,
   delete: removeLocale,
   import: nameImport,

@@ -73,6 +73,7 @@ export const sysctlKind = defineStep({
   },
   preconditions: ({ known, facts }) => known && checkParameterExists(known, facts),
   plan: {
+    editedFiles: ({ settings, facts }) => ({ [configPath(settings)]: facts.file }),
     modify: planEffectiveValue,
     check: ({ known, facts }) => known && warnOfOverride(known, facts),
     sideEffects: ({ known, facts }) => known && { text: describeLiveChange(known, facts) },

@@ -169,6 +169,10 @@ export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown
  */
 export const sshFilesLock = (): string => "/~/.ssh";
 
+/** Implements `plan.editedFiles` for a step that edits one OpenSSH file. */
+export const listEditedSshFile = ({ facts }: { readonly facts: OpensshFileFacts }) =>
+  facts.path === undefined ? {} : { [facts.path]: facts };
+
 /**
  * Returns the operations that write the edited lines, or no operations if the content is unchanged. A new file in
  * `~/.ssh` is owned by the user and has mode 0600.

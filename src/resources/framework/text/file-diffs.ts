@@ -1,0 +1,60 @@
+/** @module Derives the diffs that a plan shows from the operations that the apply would run. */
+
+import { diffArrays } from "diff";
+import { type FileDiff, type FileDiffHunk, hideFileDiff } from "../../../revision/file-diff.ts";
+import type { Operation } from "../operation.ts";
+import { isPrivateMode, maxDiffBytes } from "../plan-display.ts";
+import { splitLines, type TextLine } from "./lines.ts";
+import type { TextFile } from "./text-file.ts";
+
+/** The files that a step may edit, by the paths that its operations use. */
+export type EditedFiles = Readonly<Record<string, TextFile>>;
+
+/** Returns the diff of each file that the operations write or delete. Files that they leave unchanged are omitted. */
+export function diffEditedFiles(files: EditedFiles, operations: readonly Operation[]): readonly FileDiff[] {
+  if (operations.some((operation) => operation.do === "refuse")) return [];
+  return Object.entries(files).flatMap(([path, old]) => {
+    const last = operations.findLast((one) =>
+      one.do === "put" ? one.path === path : one.do === "script" && one.deletesFile === path,
+    );
+    if (last === undefined) return [];
+    if (last.do !== "put") return [diffFile(path, old, undefined, old.file?.mode)];
+    if (!Buffer.isBuffer(last.content) || old.content?.equals(last.content)) return [];
+    return [diffFile(path, old, last.content, old.file?.mode ?? last.mode)];
+  });
+}
+
+function diffFile(path: string, old: TextFile, next: Buffer | undefined, mode: number | undefined): FileDiff {
+  const hunks = findHunks(splitLines(old.content ?? Buffer.alloc(0)), splitLines(next ?? Buffer.alloc(0)));
+  const [removed, added] = [hunks.flatMap((hunk) => hunk.removed), hunks.flatMap((hunk) => hunk.added)];
+  const diff: FileDiff = {
+    path,
+    action: next === undefined ? "delete" : old.content === undefined ? "create" : "update",
+    removedLines: removed.length,
+    addedLines: added.length,
+    hunks,
+  };
+  if (mode !== undefined && isPrivateMode(mode)) return hideFileDiff(diff, "private");
+  const size = [...removed, ...added].reduce((sum, text) => sum + text.length + 1, 0);
+  return size > maxDiffBytes ? hideFileDiff(diff, "too_large") : diff;
+}
+
+/** The number of changed lines above which the search for the shortest diff is given up, because it is quadratic. */
+const maxEditLength = 2000;
+
+function findHunks(before: readonly TextLine[], after: readonly TextLine[]): readonly FileDiffHunk[] {
+  const [old, now] = [before.map(({ text }) => text), after.map(({ text }) => text)];
+  const changes = diffArrays(old, now, { maxEditLength });
+  if (changes === undefined) return [{ line: 1, removed: old, added: now }];
+  const hunks: FileDiffHunk[] = [];
+  let line = 1;
+  for (const { value, added, removed } of changes) {
+    const last = hunks.at(-1);
+    if (removed) hunks.push({ line, removed: value, added: [] });
+    else if (added && last !== undefined && last.line + last.removed.length === line)
+      hunks[hunks.length - 1] = { ...last, added: value };
+    else if (added) hunks.push({ line, removed: [], added: value });
+    if (!added) line += value.length;
+  }
+  return hunks;
+}

@@ -1,0 +1,39 @@
+/**
+ * @module Describes the lines that a step changes in a file that it shares with other steps or programs. A diff has no
+ * context lines, because they could contain the secrets of other steps.
+ */
+
+/** A run of adjacent changed lines. The lines have no line endings. */
+export interface FileDiffHunk {
+  /** The number of the first removed line in the current file. For an insertion, the line that it precedes. */
+  readonly line: number;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
+}
+
+/** The reason why a plan shows only the number of changed lines. */
+export type HiddenDiffReason = "private" | "sensitive" | "too_large";
+
+/** The change that one step makes to one file, relative to the file's content at the time of the plan. */
+export interface FileDiff {
+  /** The path of the file. It is undefined if it contains a sensitive value. */
+  readonly path?: string;
+  readonly action: "create" | "update" | "delete";
+  readonly removedLines: number;
+  readonly addedLines: number;
+  /** The changed lines. The list is empty if {@link hidden} is set. */
+  readonly hunks: readonly FileDiffHunk[];
+  readonly hidden?: HiddenDiffReason;
+  /** Set if the change is the removal of the step's previous object. It does not happen if that object is kept. */
+  readonly isRemoval?: true;
+}
+
+/** Returns a diff without the text of its lines. */
+export const hideFileDiff = (diff: FileDiff, hidden: HiddenDiffReason): FileDiff => ({
+  ...diff,
+  hunks: [],
+  hidden,
+});
+
+/** Checks whether the value of an attribute can end up in a file. The others only control how and when a step runs. */
+export const isContentAttribute = (name: string): boolean => !["ssh", "triggers", "when"].includes(name);
