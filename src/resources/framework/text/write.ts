@@ -3,12 +3,14 @@
  * and are skipped if the file is up to date.
  */
 
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PutFileRequest } from "../../../host/shell/put-file-request.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode } from "../paths/settings.ts";
+import { markPersistent, notKnownYet } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
@@ -167,13 +169,18 @@ export const createsFile = ({ facts }: { readonly facts: TextFile | undefined })
   facts !== undefined && facts.content === undefined;
 
 /**
- * Implements `read.onFailure` for a file. An unreadable file fails an apply or destroy, but is not reported during
- * planning.
+ * Implements `read.onFailure` for a file. An unreadable file fails the plan as well as an apply or destroy. The provider
+ * reports an unsafe path in the plan itself.
  */
 export const refuseUnreadableFile = (
   name: string,
   { failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
-): readonly Refusal[] => (phase === "plan" ? [] : [editFailureRefusal(name, failure)]);
+): readonly (Diagnostic | Refusal)[] => {
+  const refusal = editFailureRefusal(name, failure);
+  if (phase !== "plan") return [refusal];
+  if (failure.state !== "unreadable" || failure === notKnownYet || failure.cause === "unsafe-path") return [];
+  return [markPersistent(errorDiagnostic(refusal.code, refusal.summary, refusal.detail))];
+};
 
 /** Returns the error for a file that could not be read. */
 export const editFailureRefusal = (name: string, found: ReadResult<unknown>): Refusal => ({
