@@ -21,19 +21,28 @@ import type { LineSettings } from "./schema.ts";
  * Returns the plan diagnostics for an edit to an existing file.
  *
  * @param isKnown whether all settings are known. If not, only the side effects of rewriting the file are reported.
+ * @param priorLine the line in the state. Replacing it needs no warning, because the plan shows it as the old value.
  */
 export function checkEdit(
   planned: Planned<LineSettings>,
   content: Buffer,
   file: Pick<PathFacts, "names" | "mode" | "shared">,
   isKnown: boolean,
+  priorLine: string | null | undefined,
 ): readonly Diagnostic[] {
   const fileWarnings = [...warnAboutHardLinks(planned, file.names), ...checkInPlaceWrite(planned, file)];
   if (!isKnown) return fileWarnings;
   const { removedLines, unmatchedAnchor } = predictEditEffects(content, planned);
   return [
     ...fileWarnings,
-    ...(removedLines.length === 0 ? [] : [warnAboutRemovedLines(planned, removedLines, file)]),
+    ...(removedLines.every((text) => planned.state !== "absent" && text === priorLine)
+      ? []
+      : [
+          {
+            ...warnAboutRemovedLines(planned, removedLines, file),
+            attribute: at(planned.line === null ? "regexp" : "line"),
+          },
+        ]),
     ...(unmatchedAnchor === undefined ? [] : [unmatchedAnchorWarning(planned.path, unmatchedAnchor, "line")]),
   ];
 }

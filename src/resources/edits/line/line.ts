@@ -27,7 +27,6 @@ import {
   type Stored,
   type TextFile,
   toWriteOptions,
-  Unknown,
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
@@ -126,13 +125,18 @@ const describeMissingFile = (path: string) => ({
   detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
 
-function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
+function checkPlan({
+  planned,
+  known,
+  prior,
+  facts,
+}: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
   const { content, file } = facts;
   if (content !== undefined && file !== undefined) {
     // If any setting is unknown until apply, assume that the step will change the file.
-    const isKnown = !Object.values(planned).some((value) => value instanceof Unknown);
+    const isKnown = known !== undefined;
     if (isKnown && writeLine(planned, facts).every((operation) => operation.do !== "put")) return [];
-    return checkEdit(planned, content, file, isKnown);
+    return checkEdit(planned, content, file, isKnown, prior?.line);
   }
   if (planned.state === "absent" || planned.create === true) return [];
   const { code, summary, detail } = describeMissingFile(planned.path);
