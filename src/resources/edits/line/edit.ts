@@ -57,6 +57,20 @@ function searchLines(lines: readonly TextLine[], settings: LineEditSettings): Li
   return lines.some(({ text }) => text === line) ? { state: "up_to_date" } : { state: "missing" };
 }
 
+/**
+ * Returns the indexes of the lines to replace. If `regexp` does not match the new line, these are all matching lines,
+ * because each later apply would otherwise replace one more.
+ */
+function listReplacedIndexes(
+  lines: readonly TextLine[],
+  settings: LineEditSettings,
+  last: number,
+): readonly number[] {
+  const regexp = compileRegexp(String(settings.regexp));
+  if (settings.backrefs === true || regexp.test(String(settings.line))) return [last];
+  return lines.flatMap(({ text }, index) => (regexp.test(text) ? [index] : []));
+}
+
 /** Checks whether applying the line settings would change the file. */
 export const wouldChange = (content: Buffer, settings: LineEditSettings): boolean =>
   settings.state === "absent"
@@ -88,7 +102,13 @@ export function withLine(content: Buffer, settings: LineEditSettings, before: st
   const lines = splitLines(content);
   const found = searchLines(lines, settings);
   if (found.state === "up_to_date") return content;
-  if (found.state === "other") return joinLines(replaceLine(lines, found.index, found.wanted));
+  if (found.state === "other")
+    return joinLines(
+      listReplacedIndexes(lines, settings, found.index).reduce(
+        (edited, index) => replaceLine(edited, index, found.wanted),
+        lines,
+      ),
+    );
   const line = String(settings.line);
   const old = before === undefined ? -1 : lines.findLastIndex(({ text }) => text === before);
   return joinLines(
@@ -110,7 +130,10 @@ export function predictEditEffects(
   if (settings.state === "absent")
     return { removedLines: lines.filter(createUnwantedLineMatcher(settings)).map(({ text }) => text) };
   const found = searchLines(lines, settings);
-  if (found.state === "other") return { removedLines: [found.text] };
+  if (found.state === "other")
+    return {
+      removedLines: listReplacedIndexes(lines, settings, found.index).map((index) => lines[index]!.text),
+    };
   if (found.state === "up_to_date") return { removedLines: [] };
   const unmatchedAnchor = findUnmatchedAnchor(lines, settings);
   return { removedLines: [], ...(unmatchedAnchor === undefined ? {} : { unmatchedAnchor }) };

@@ -183,6 +183,14 @@ describe("operate", () => {
     expect(lineKind.operate(object, file("x=1\n"), object)).toEqual([]);
   });
 
+  test("replaces every match at once if the pattern does not match the new line", () => {
+    const object = lineObject({ regexp: "old", line: "NEW" });
+    expect(lineKind.operate(object, file("old\nz\nold\n"))).toMatchObject([
+      { content: Buffer.from("NEW\nz\nNEW\n") },
+    ]);
+    expect(lineKind.operate(object, file("NEW\nz\nNEW\n"))).toEqual([]);
+  });
+
   test("replaces the previously applied line when the text changes", () => {
     const operations = lineKind.operate(
       lineObject({ line: "new" }),
