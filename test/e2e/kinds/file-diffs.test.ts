@@ -1,11 +1,13 @@
 /** Checks that the plan shows the lines that a step changes in a file. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { nullValue } from "../../../src/values/value.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
 describeLab("diffs of edited files", () => {
-  const { host, apply, cat, driver, planProblems } = createKindFixture();
+  const { lab, host, apply, cat, provider, planProblems } = createKindFixture();
   const path = "/srv/edited";
   const write = (mode: string) => host().must(`printf 'k=1\\nk=2\\n' >${path}; chmod ${mode} ${path}`);
 
@@ -15,7 +17,8 @@ describeLab("diffs of edited files", () => {
     ["ini", { key: "k", value: "1" }, ["k=2"], [], []],
   ])("shows the lines that %s %j changes", async (kind, settings, removed, added, warnings) => {
     await write("644");
-    const { decision, diagnostics } = await apply(kind, { path, ...settings });
+    const diagnostics = await planProblems(kind, { path, ...settings });
+    const { decision } = await apply(kind, { path, ...settings });
     expect(decision.fileDiffs).toMatchObject([{ path, hunks: [{ removed, added }] }]);
     expect([...new Set(diagnostics.map(({ code }) => code))]).toEqual(warnings);
     const kept = ["k=1", "k=2"].filter((line) => !removed.includes(line));
@@ -24,8 +27,32 @@ describeLab("diffs of edited files", () => {
 
   test("shows the line that the removal of a step deletes", async () => {
     await write("644");
-    const { decision } = await driver("line").plan(await apply("line", { path, line: "x" }), null);
+    const stored = await apply("line", { path, line: "x" });
+    const { decision } = await provider().planResource({
+      type: "conn3x_line",
+      prior: stored.state,
+      priorPrivate: stored.private,
+      config: nullValue(stored.state.type),
+    });
     expect(decision.fileDiffs).toMatchObject([{ hunks: [{ line: 3, removed: ["x"], added: [] }] }]);
+  });
+
+  test("prints the diff, unless it could quote the secret of another step", async () => {
+    await write("644");
+    const value = (key: string, value: string) =>
+      `step "${key}" {\n json_value {\n path = "/srv/app.json"\n key = ["${key}"]\n value = ${value}\n }\n}\n`;
+    const line = `step "k" {\n line {\n path = "${path}"\n regexp = "^k="\n state = "absent"\n }\n}\n`;
+    await host().must(`echo '{"password": "hunter22"}' >/srv/app.json`);
+    const { run } = createCircuitFixture(
+      lab,
+      line + value("password", 'sensitive("hunter22")') + value("port", "80"),
+    );
+    const text = await run("plan");
+    expect(text).toContain(`@@ ${path}, line 1 @@ - k=1 - k=2`);
+    expect(text).toContain("/srv/app.json: 1 line removed and 1 line added, not shown");
+    const json = await run("plan -json");
+    expect(json).toContain('"removed":["k=1","k=2"]');
+    expect(text + json).not.toContain("hunter22");
   });
 
   test("shows only the number of lines of a private file", async () => {

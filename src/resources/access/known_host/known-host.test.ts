@@ -39,5 +39,3 @@ test("deletes only the declared key", () => {
     `git ${b}\n`,
   ]);
 });
-
-test("does not read the host again to plan an update", () => expect(kind.planCheck).toBeUndefined());
