@@ -180,7 +180,7 @@ const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
   !settings.rendered && !isDesiredAbsent(settings);
 
 /** Refuses to apply a step whose file could not be read, unless the step would not change the file anyway. */
-function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly Refusal[] {
+function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly (Diagnostic | Refusal)[] {
   const { settings, phase } = request;
   const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : isExternallyManaged(settings);
   return changesNothing ? [] : fileHooks.read.onFailure(request);
