@@ -119,6 +119,20 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
     });
   });
 
+  test.each([
+    { on_remove: null, left: "edited", message: /was kept/ },
+    { on_remove: "delete", left: "", message: /^$/ },
+  ])("a removal with on_remove = $on_remove leaves the modified files '$left'", async (row) => {
+    await sh(
+      "rm -rf /opt/shipped; mkdir -p /srv/shipped; cd /srv/shipped; touch edited same; tar -cf ../shipped.tar *",
+    );
+    const settings = { path: "/opt/shipped", host_source: "/srv/shipped.tar", on_remove: row.on_remove };
+    const stored = await settled("archive", settings);
+    await sh("echo mine >/opt/shipped/edited");
+    expect(await remove("archive", stored)).toMatch(row.message);
+    expect(await sh("[ ! -e /opt/shipped ] || ls /opt/shipped")).toBe(row.left);
+  });
+
   test("root unpacks a user's file only with a checksum", async () => {
     const checksum = await sh(
       "install -o plain /srv/www/app-1.tar /srv/www/theirs; sha256sum /srv/www/theirs | cut -c-64",

@@ -40,7 +40,7 @@ import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings 
 export const archiveKind = defineStep({
   name: "archive",
   description:
-    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift. When the archive changes, Conn3x removes any previously extracted files that are not in the new archive. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
+    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift. When the archive changes, Conn3x removes any previously extracted files that are not in the new archive. When you remove the step, files whose size or modification time has changed are kept, unless `on_remove` is `delete`. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
   example: `step "app" {
   archive {
     url          = "https://example.com/app-1.4.2.tar.gz"
@@ -203,7 +203,7 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
 }
 
 function deleteArchive({
-  prior: { path },
+  prior: { path, on_remove },
   facts,
 }: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   if (facts.fingerprint === undefined) return [];
@@ -211,7 +211,7 @@ function deleteArchive({
   return [
     {
       do: "script",
-      script: uninstallArchive(path, manifest),
+      script: uninstallArchive(path, manifest, on_remove !== "delete"),
       purpose: `remove the archive's files from ${path}`,
       dedicatedChannel: true,
       work: manifest,

@@ -13,6 +13,7 @@ import {
   programCheckFunctions,
   raw,
   renameOver,
+  reportKept,
   requireTrustedContent,
   type Script,
   safetyCheckFunctions,
@@ -181,18 +182,34 @@ echo ${fingerprint} >"$manifest.done"
 }
 
 /**
+ * An awk program that reads the output of stat and then the manifest. It prints the manifest lines of the added files
+ * whose size or modification time has changed if `modified` is 1, and all other lines if it is 0.
+ */
+const selectModifiedProgram = `${parseEntryRule}
+!listed { now[path] = part[4] ":" part[5]; next }
+(part[1] == "new" && part[2] !~ /^4/ && (path in now) && now[path] != part[5] ":" part[6]) == modified`;
+
+const removeUnmodified = script`c3x_select() { c3x_stat_listed "$manifest" | awk ${selectModifiedProgram} - listed=1 modified="$1" "$manifest"; }
+modified=$(c3x_select 1) || exit
+c3x_select 0 | c3x_remove_listed || exit
+[ -z "$modified" ] || ${reportKept}`;
+
+/**
  * Returns a script that removes the files that the archive added. It also removes the destination directory if the step
  * created it and it is now empty.
+ *
+ * @param keepsModified whether files that were modified after the extraction are kept and reported
  */
 export const uninstallArchive = (
   path: string,
   manifest: string,
+  keepsModified: boolean,
 ): Script => script`${enterDirectory(path, true)}
-export LC_ALL=C
+${statListedFunction}
 ${removeListedFunction}
 ${stagingFunctions(manifest)}
 c3x_clean
-c3x_remove_listed <"$manifest" || exit
+${keepsModified ? removeUnmodified : raw('c3x_remove_listed <"$manifest" || exit')}
 if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi
 rm -f -- "$manifest" "$manifest".* || exit
 rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;
