@@ -71,6 +71,19 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect((await driver("git").read(third)).diagnostics).toMatchObject([{ severity: "warning" }]);
   });
 
+  test("warns if the followed branch was renamed, until ref names the new branch", async () => {
+    const code = await forkRepository("renamed");
+    const stored = await settled("git", code);
+    await sh("git -C /srv/renamed branch -m main trunk");
+    await commit("/srv/renamed", "4");
+    const seen = await driver("git").read(stored);
+    expect(seen.diagnostics).toMatchObject([
+      { severity: "warning", detail: expect.stringContaining('the branch "main" no longer exists') },
+    ]);
+    await settled("git", { ...code, ref: "trunk" }, seen);
+    expect(await sh("cat /opt/renamed/version")).toBe("4");
+  });
+
   test("discards local edits and commits only with local_changes = discard", async () => {
     const code = { url, path: "/opt/edited" };
     const stored = await made("git", code);

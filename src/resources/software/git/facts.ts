@@ -196,6 +196,13 @@ function parseCheckout(printed: readonly string[]): GitCheckoutStatus | undefine
 /** The timeout for listing the references of a remote repository, in seconds. */
 const listTimeout = 60;
 
+/** Wraps the script that lists one branch, so that it fails if the branch was renamed or deleted in the repository. */
+const requireBranch = (branch: string, list: Script): Script => script`listed=$(
+${list}
+) || exit
+[ -n "$listed" ] || { printf '%s\n' ${`the branch "${branch}" no longer exists there, so the checkout receives no updates. Set ref to an existing branch, or set update = false`} >&2; exit 1; }
+printf '%s\n' "$listed"`;
+
 /**
  * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch, whereas a plan reads
  * all of them to validate `ref`. Failures during a plan are ignored, because an earlier step may set up access during
@@ -220,7 +227,11 @@ cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
         script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, allowRootOwnedRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
     if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
-      return { type: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
+      return {
+        type: "slow",
+        script: requireBranch(branch, list([`refs/heads/${branch}`])),
+        timeout: listTimeout,
+      };
     if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
       return {
         type: "slow",
