@@ -19,12 +19,14 @@ import {
   type Planned,
   planMetadataChange,
   putContent,
+  quickScript,
   type Refusal,
   raw,
   refuseMovedSubdirectories,
   refuseUntrustedEntry,
   refuseUntrustedFile,
   removeExtraSlashes,
+  reportKept,
   type Script,
   type Stored,
   script,
@@ -208,7 +210,8 @@ function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly O
 
 /**
  * Returns the operations that delete the copied files and directories. A path is kept if its type has changed, for
- * example from a file to a directory. The root directory is only deleted if Conn3x created it and it is empty.
+ * example from a file to a directory. A file whose content has changed is kept too, unless `on_remove` is `delete`.
+ * The root directory is only deleted if Conn3x created it and it is empty.
  */
 export function removeTree({
   prior,
@@ -227,5 +230,14 @@ export function removeTree({
     purpose: `remove the directory ${root}`,
     dedicatedChannel: false,
   };
-  return [...removeEntries(prior, copiedEntries), ...(createdContainer ? [removeRoot] : [])];
+  const removable = copiedEntries.filter(
+    ([name, entry]) =>
+      prior.on_remove === "delete" ||
+      entry.type !== "file" ||
+      facts.entries.get(name)?.sha256 === entry.sha256,
+  );
+  const removals = removeEntries(prior, removable);
+  if (removable.length < copiedEntries.length)
+    return [...removals, quickScript(`keep the modified files in ${root}`, reportKept)];
+  return [...removals, ...(createdContainer ? [removeRoot] : [])];
 }
