@@ -91,15 +91,35 @@ export async function findCertificateFile(keyFile: string): Promise<string | und
  */
 export async function loadConfiguredPublicKeys(
   login: EffectiveLoginSettings,
-  files = login.privateKeyFile === undefined ? login.identityFiles : [login.privateKeyFile],
+  files = listConfiguredKeyFiles(login),
 ): Promise<readonly Buffer[]> {
   const texts = await Promise.all(
     files.flatMap((path) => [`${path}.pub`, path].map((file) => readText(expandHome(file)).catch(() => ""))),
   );
   return [...texts, files.length > 0 ? "" : (login.privateKey ?? "")].flatMap((text) => {
     const key = text === "" ? new Error() : ssh2.utils.parseKey(text, login.passphrase);
-    return key instanceof Error ? [] : [key].flat().map((one) => one.getPublicSSH());
+    return key instanceof Error ? readEmbeddedPublicKey(text) : [key].flat().map((one) => one.getPublicSSH());
   });
+}
+
+/** Returns the key files of a login. An inline key or `private_key_file` replaces the identity files. */
+function listConfiguredKeyFiles(login: EffectiveLoginSettings): readonly string[] {
+  if (login.privateKey !== undefined) return [];
+  return login.privateKeyFile === undefined ? login.identityFiles : [login.privateKeyFile];
+}
+
+/**
+ * Returns the public key that a private key in OpenSSH format stores unencrypted (PROTOCOL.key). The result is empty
+ * for other formats and for truncated keys.
+ */
+function readEmbeddedPublicKey(text: string): readonly Buffer[] {
+  const data = Buffer.from(/-----BEGIN OPENSSH PRIVATE KEY-----([^-]*)/.exec(text)?.[1] ?? "", "base64");
+  const skipString = (offset: number): number =>
+    offset + 4 > data.length ? Infinity : offset + 4 + data.readUInt32BE(offset);
+  // The public key follows the cipher, the key derivation function, its options and the number of keys.
+  const start = skipString(skipString(skipString("openssh-key-v1\0".length))) + 4;
+  const end = skipString(start);
+  return end > data.length ? [] : [data.subarray(start + 4, end)];
 }
 
 /** The cache of parsed keys. Decryption takes at least 0.1 s, and many hosts usually share one key. */
