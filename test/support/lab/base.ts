@@ -1,6 +1,6 @@
 /**
- * @module The base image of all lab hosts. It is a Debian system that debootstrap builds once, and that all labs on the
- * machine share through a content-addressed cache outside the repository.
+ * @module The base images of the lab hosts. Each is a Debian system that debootstrap builds once, and that all labs on
+ * the machine share through a content-addressed cache outside the repository.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -11,7 +11,8 @@ import { withLock } from "./lock.ts";
 import { unmountAll } from "./mounts.ts";
 import { LabError, must, run } from "./run.ts";
 
-const suite = "bookworm";
+/** The code name of a Debian release for which the lab has an image. */
+export type Suite = "bookworm" | "trixie";
 
 /**
  * The packages that every host has in addition to Debian's minimal set. Python and full Perl are omitted, because
@@ -51,10 +52,27 @@ const repositoryPackages = [
   "redis-server chrony unattended-upgrades prometheus-node-exporter restic haproxy",
 ].flatMap((line) => line.split(" "));
 
+/** The packages that each image installs and offers in its repository. */
+const images: Readonly<Record<Suite, { readonly installed: string[]; readonly offered: string[] }>> = {
+  bookworm: { installed, offered: repositoryPackages },
+  trixie: {
+    installed: [
+      ...installed.map((name) => (name === "doas" ? "opendoas" : name)),
+      // These are part of the minimal set in Debian 12, and of every standard installation of Debian 13.
+      ...["e2fsprogs", "login", "tzdata"],
+      // The programs of the host profiles. Installing these packages does not replace any default program.
+      ...["rust-coreutils", "sudo-rs", "dropbear-bin"],
+    ],
+    offered: [...repositoryPackages, "docker-cli", "aardvark-dns"],
+  },
+};
+
 /** The packages that Ansible requires on a host. */
 const ansiblePackages = ["python3", "python3-apt"];
 
 export interface BaseOptions {
+  /** The Debian release. Defaults to Debian 12. */
+  readonly suite?: Suite;
   /** Whether to install Python for benchmarking other tools. This uses a separate base image. */
   readonly peers?: boolean;
   /** Receives progress messages while the base image is built. */
@@ -71,8 +89,9 @@ export function cacheDirectory(environment: NodeJS.ProcessEnv = process.env): st
  * @throws LabError if the build fails. The message includes the last lines of the failed command's output.
  */
 export async function ensureBase(options: BaseOptions = {}): Promise<string> {
-  const packages = [...installed, ...(options.peers ? ansiblePackages : [])];
-  const finish = finishScript(repositoryPackages, unpacked);
+  const suite = options.suite ?? "bookworm";
+  const packages = [...images[suite].installed, ...(options.peers ? ansiblePackages : [])];
+  const finish = finishScript(images[suite].offered, unpacked);
   const definition = JSON.stringify({ suite, packages, finish, baseFiles, arch: process.arch });
   const address = createHash("sha256").update(definition).digest("hex").slice(0, 16);
   const cache = cacheDirectory();
@@ -94,7 +113,7 @@ export async function ensureBase(options: BaseOptions = {}): Promise<string> {
     for (const entry of abandoned) await discard(join(cache, entry));
     const temporary = join(cache, `${building}${randomBytes(4).toString("hex")}`);
     try {
-      await build(temporary, join(cache, "debs"), packages, finish);
+      await build(suite, temporary, join(cache, "debs"), packages, finish);
       await rename(temporary, directory);
     } finally {
       await discard(temporary);
@@ -111,6 +130,7 @@ async function discard(directory: string): Promise<void> {
 }
 
 async function build(
+  suite: Suite,
   directory: string,
   debs: string,
   packages: readonly string[],
@@ -148,11 +168,14 @@ async function configuredMirror(): Promise<string | undefined> {
     "apt-get",
     "indextargets",
     "--format",
-    "$(REPO_URI) $(RELEASE) $(COMPONENT)",
+    "$(REPO_URI) $(RELEASE) $(COMPONENT) $(ORIGIN)",
     "Created-By: Packages",
   ]).catch(() => undefined);
   const lines = targets?.status === 0 ? targets.stdout.split("\n") : [];
   return lines
     .map((line) => line.split(" "))
-    .find(([, release, component]) => release === suite && component === "main")?.[0];
+    .find(
+      ([, release, component, origin]) =>
+        /^[a-z]+$/.test(release ?? "") && component === "main" && origin === "Debian",
+    )?.[0];
 }

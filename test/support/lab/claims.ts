@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { LabHost } from "./host.ts";
 import type { Lab } from "./lab.ts";
 import { withLock } from "./lock.ts";
+import { defaultProfile, type ProfileName } from "./profiles.ts";
 import { LabError } from "./run.ts";
 
 /** Identifies a process by its ID and start time, because IDs are reused (proc(5), field 22 of `stat`). */
@@ -27,14 +28,21 @@ function isClaimed(file: string): boolean {
 
 /**
  * Reserves clean hosts for this process and waits until they accept logins. New hosts are created if necessary.
+ * @param profile the profile of the hosts. Hosts of the default profile are named `web1`, `web2` and so on, and other
+ * hosts are named after their profile.
  * @throws LabError if too few hosts are free or a host fails to start
  */
-export async function acquireHosts(lab: Lab, count: number): Promise<readonly LabHost[]> {
+export async function acquireHosts(
+  lab: Lab,
+  count: number,
+  profile: ProfileName = defaultProfile,
+): Promise<readonly LabHost[]> {
   const claims = join(lab.directory, "claims");
   const used = join(lab.directory, "used");
   const names = await withLock(join(lab.directory, "claims.lock"), async () => {
     for (const directory of [claims, used]) await mkdir(directory, { recursive: true });
-    const all = Array.from({ length: 240 }, (_, position) => `web${position + 1}`);
+    const prefix = profile === defaultProfile ? "web" : `${profile}-`;
+    const all = Array.from({ length: 240 }, (_, position) => `${prefix}${position + 1}`);
     const free = all.filter((name) => !isClaimed(join(claims, name))).slice(0, count);
     if (free.length < count)
       throw new LabError(`${count} hosts were requested, but only ${free.length} are free`);
@@ -47,7 +55,10 @@ export async function acquireHosts(lab: Lab, count: number): Promise<readonly La
     Promise.all(
       known.filter(({ name }) => names.includes(name) && dirty.has(name)).map((host) => host.reset()),
     ),
-    lab.up(names.filter((name) => !dirty.has(name))),
+    lab.up(
+      names.filter((name) => !dirty.has(name)),
+      profile,
+    ),
   ]);
   for (const { name } of fresh) await writeFile(join(used, name), "");
   return names.map((name) => lab.host(name));

@@ -15,6 +15,7 @@ import { afterAll, beforeAll, describe, inject } from "vitest";
 import { acquireHosts, releaseHosts } from "./claims.ts";
 import type { LabHost } from "./host.ts";
 import { attachLab, type Lab } from "./lab.ts";
+import type { ProfileName } from "./profiles.ts";
 
 /**
  * The lab directory of each worker, or the reason why no lab is available. The global setup passes it to the workers.
@@ -40,6 +41,9 @@ const labUnavailable: string | undefined = "why" in providedLabs ? providedLabs.
  */
 export const describeLab = describe.skipIf(labUnavailable !== undefined);
 
+/** The time for preparing the hosts of a profile, which may include building its base image. */
+const profileTimeoutMs = 1_200_000;
+
 /** A tuple of `Count` hosts, so that `const [web1, web2] = lab.hosts` needs no checks for undefined. */
 export type Hosts<Count extends number> = Count extends 1
   ? readonly [LabHost]
@@ -54,6 +58,17 @@ export interface ReservedHosts<Count extends number> {
   readonly lab: Lab;
   /** The reserved hosts. They are only available inside tests and hooks. */
   readonly hosts: Hosts<Count>;
+  /**
+   * Registers a hook that prepares the hosts, like `beforeAll`. The hook runs again for the hosts of each profile that
+   * {@link useProfile} selects.
+   * @param timeout the hook's timeout in milliseconds
+   */
+  prepare(hook: () => Promise<unknown>, timeout?: number): void;
+  /**
+   * Replaces {@link hosts} with newly prepared hosts of a profile during the enclosing `describe` block. The original
+   * hosts are unchanged afterwards.
+   */
+  useProfile(profile: ProfileName): void;
 }
 
 /**
@@ -62,6 +77,7 @@ export interface ReservedHosts<Count extends number> {
  */
 export function labHosts<const Count extends number>(count: Count): ReservedHosts<Count> {
   let claimed: readonly LabHost[] = [];
+  const preparations: (() => Promise<unknown>)[] = [];
   const attached = (): Lab => {
     if ("why" in providedLabs) throw new Error(`no lab is available: ${providedLabs.why}`);
     return attachLab(providedLabs.directories[worker % providedLabs.directories.length]!);
@@ -78,6 +94,24 @@ export function labHosts<const Count extends number>(count: Count): ReservedHost
     },
     get hosts() {
       return claimed as unknown as Hosts<Count>;
+    },
+    prepare(hook, timeout) {
+      preparations.push(hook);
+      beforeAll(async () => void (await hook()), timeout);
+    },
+    useProfile(profile) {
+      let original: readonly LabHost[] | undefined;
+      beforeAll(async () => {
+        [original, claimed] = [claimed, await acquireHosts(attached(), count, profile)];
+        for (const hook of preparations) await hook();
+      }, profileTimeoutMs);
+      afterAll(async () => {
+        if (original === undefined) return;
+        const used = claimed;
+        claimed = original;
+        await Promise.all(used.map((host) => host.stop()));
+        await releaseHosts(attached(), used);
+      });
     },
   };
 }

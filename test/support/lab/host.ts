@@ -15,12 +15,14 @@ import {
 import type { LabNames } from "./names.ts";
 import { cutLink, delayLink, mendLink } from "./network.ts";
 import { findInitProcess, isSupervised, processesNamed, signal } from "./processes.ts";
+import { hostProfiles, type ProfileName } from "./profiles.ts";
 import { LabError, type RunResult, run, until } from "./run.ts";
 
 export interface LabHost {
   readonly name: string;
   readonly address: string;
   readonly port: 22;
+  readonly profile: ProfileName;
   /** The public host key, in the form `ssh-ed25519 AAAA…`. */
   readonly hostKey: string;
   /**
@@ -29,7 +31,8 @@ export interface LabHost {
   readonly rootDirectory: string;
   /**
    * Runs a command with `/bin/sh -c` as root inside the host. It uses nsenter instead of the network, sshd or Conn3x,
-   * so it can verify Conn3x's changes independently.
+   * so it can verify Conn3x's changes independently. It uses Debian's default programs even if the host's profile
+   * replaces them.
    * @param input the command's standard input
    * @throws LabError if the host is down. A non-zero exit status is returned, not thrown.
    */
@@ -68,11 +71,14 @@ export interface LabHost {
   mend(): Promise<void>;
 }
 
-const environment = [
-  "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-  "HOME=/root",
-  "LANG=C.UTF-8",
-];
+/** Returns the command that starts a shell for {@link LabHost.exec}, bypassing the programs that a profile installs. */
+function shellCommand(profile: ProfileName): readonly string[] {
+  const [path, shell] =
+    hostProfiles[profile].setUp === undefined
+      ? ["/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "/bin/sh"]
+      : ["/usr/local/sbin:/usr/sbin:/usr/bin:/usr/local/bin", "/bin/dash"];
+  return ["/usr/bin/env", "-i", `PATH=${path}`, "HOME=/root", "LANG=C.UTF-8", shell];
+}
 
 export function labHost(names: LabNames, record: HostRecord): LabHost {
   const machine = { names, record };
@@ -89,8 +95,7 @@ export function labHost(names: LabNames, record: HostRecord): LabHost {
         "nsenter",
         `--target=${init()}`,
         ...["--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup"],
-        ...["env", "-i", ...environment],
-        ...["/bin/sh", "-c", command],
+        ...[...shellCommand(record.profile), "-c", command],
       ],
       input === undefined ? {} : { input },
     );
@@ -114,6 +119,7 @@ export function labHost(names: LabNames, record: HostRecord): LabHost {
     name: record.name,
     address: record.address,
     port: 22,
+    profile: record.profile,
     hostKey: record.hostKey,
     rootDirectory: rootDirectory(machine),
     exec,

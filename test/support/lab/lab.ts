@@ -15,6 +15,7 @@ import { unmountAll } from "./mounts.ts";
 import { checkoutDirectory, type LabNames, labNames } from "./names.ts";
 import { hostAddress, makeBridge, removeLinks } from "./network.ts";
 import { isSupervised, killHosts } from "./processes.ts";
+import { defaultProfile, hostProfiles, type ProfileName } from "./profiles.ts";
 import { LabError, must } from "./run.ts";
 
 export interface LabOptions {
@@ -43,9 +44,11 @@ export interface Lab {
   readonly prefix: string;
   /**
    * Creates or boots the named hosts as needed, and waits until they accept logins. Running hosts are not restarted.
+   * @param profile the profile of the hosts. Its base image is built first if it is not cached.
    * @returns the hosts in the requested order
+   * @throws LabError if a profile is given, and one of the hosts already exists with another profile
    */
-  up(names: readonly string[]): Promise<readonly LabHost[]>;
+  up(names: readonly string[], profile?: ProfileName): Promise<readonly LabHost[]>;
   /** Returns all running and stopped hosts, ordered by address. */
   hosts(): readonly LabHost[];
   /** Returns the host with the given name. Throws a LabError if it does not exist. */
@@ -57,8 +60,12 @@ export interface Lab {
 interface LabRecord {
   readonly names: LabNames;
   readonly prefix: string;
+  /** The base image of the default profile. */
   readonly base: string;
 }
+
+/** The properties of a host that its profile determines. */
+type HostImage = Pick<HostRecord, "base" | "profile">;
 
 /** The names of the lab that {@link openLab} would open. */
 export function resolveLabNames(options: Pick<LabOptions, "checkout" | "name">): LabNames {
@@ -77,7 +84,7 @@ export async function openLab(options: LabOptions = {}): Promise<Lab> {
   return withLock(names.lock, async () => {
     const standing = readLab(names.directory);
     const record = standing ?? (await makeLab(names, base));
-    return lab({ ...record, base });
+    return lab({ ...record, base }, options.log);
   });
 }
 
@@ -152,7 +159,7 @@ function hostRecords(names: LabNames): readonly HostRecord[] {
 }
 
 /** Creates the record, host key and disk of a new host without starting it. */
-async function makeHost(lab: LabRecord, name: string, index: number): Promise<HostRecord> {
+async function makeHost(lab: LabRecord, name: string, index: number, image: HostImage): Promise<HostRecord> {
   const directory = hostDirectory(lab.names, name);
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });
@@ -162,14 +169,18 @@ async function makeHost(lab: LabRecord, name: string, index: number): Promise<Ho
     index,
     address: hostAddress(lab.prefix, index),
     hostKey: publicKey.split(" ").slice(0, 2).join(" "),
-    base: lab.base,
+    ...image,
   };
   await makeDisk({ names: lab.names, record });
   await writeAtomically(join(directory, "host.json"), JSON.stringify(record, null, 2));
   return record;
 }
 
-async function bringUp(lab: LabRecord, wanted: readonly string[]): Promise<readonly HostRecord[]> {
+async function bringUp(
+  lab: LabRecord,
+  wanted: readonly string[],
+  image: HostImage,
+): Promise<readonly HostRecord[]> {
   const { names } = lab;
   const known = new Map(hostRecords(names).map((record) => [record.name, record]));
   const used = new Set([...known.values()].map(({ index }) => index));
@@ -183,7 +194,7 @@ async function bringUp(lab: LabRecord, wanted: readonly string[]): Promise<reado
           `invalid host name ${JSON.stringify(name)}: use up to 31 lowercase letters, digits and hyphens, starting with a letter`,
         );
       if (index === undefined) throw new LabError("a lab has at most 240 hosts");
-      return makeHost(lab, name, index);
+      return makeHost(lab, name, index, image);
     }),
   );
   for (const record of made) known.set(record.name, record);
@@ -197,7 +208,7 @@ async function bringUp(lab: LabRecord, wanted: readonly string[]): Promise<reado
   return records;
 }
 
-function lab(record: LabRecord): Lab {
+function lab(record: LabRecord, log?: LabOptions["log"]): Lab {
   const { names, prefix } = record;
   const hosts = () => hostRecords(names).map((host) => labHost(names, host));
   return {
@@ -207,8 +218,18 @@ function lab(record: LabRecord): Lab {
     knownHostsFile: join(names.directory, "known_hosts"),
     sshConfigFile: join(names.directory, "ssh_config"),
     prefix,
-    up: async (wanted) => {
-      const records = await withLock(names.lock, () => bringUp(record, wanted));
+    up: async (wanted, requested) => {
+      const profile = requested ?? defaultProfile;
+      const other = hostRecords(names).find((host) => wanted.includes(host.name) && host.profile !== profile);
+      if (requested !== undefined && other !== undefined)
+        throw new LabError(
+          `host ${other.name} already has the profile ${other.profile}. Use another host name.`,
+        );
+      const base =
+        profile === defaultProfile
+          ? record.base
+          : await ensureBase({ suite: hostProfiles[profile].suite, ...(log && { log }) });
+      const records = await withLock(names.lock, () => bringUp(record, wanted, { base, profile }));
       await Promise.all(records.map((host) => ready({ names, record: host })));
       return records.map((host) => labHost(names, host));
     },

@@ -12,6 +12,7 @@ import { dirname, join } from "node:path";
 import { groupDirectories, makeGroup, removeGroup } from "./cgroup.ts";
 import { type LabNames, machineName, vethName } from "./names.ts";
 import { findInitProcess, isSupervised, killHosts } from "./processes.ts";
+import { hostProfiles, type ProfileName } from "./profiles.ts";
 import { LabError, must, run, until } from "./run.ts";
 
 /** The stored description of a host, in the lab's `hosts/NAME/host.json`. */
@@ -24,6 +25,7 @@ export interface HostRecord {
   readonly hostKey: string;
   /** The directory of the base image, which is the lower layer of the host's overlay. */
   readonly base: string;
+  readonly profile: ProfileName;
 }
 
 export interface Machine {
@@ -49,7 +51,7 @@ function consoleLog({ names, record }: Machine): string {
   return join(hostDirectory(names, record.name), "console.log");
 }
 
-/** Mounts a new overlay and writes the host's identity, network settings and keys to it. */
+/** Mounts a new overlay, writes the host's identity, network settings and keys to it, and applies its profile. */
 export async function makeDisk(machine: Machine): Promise<void> {
   const { names, record } = machine;
   const directory = hostDirectory(names, record.name);
@@ -82,6 +84,10 @@ export async function makeDisk(machine: Machine): Promise<void> {
   await put("root/.ssh/authorized_keys", authorized, 0o600);
   await put("home/deploy/.ssh/authorized_keys", authorized, 0o600, 1000);
   await put("home/plain/.ssh/authorized_keys", authorized, 0o600, 1001);
+
+  const { setUp } = hostProfiles[record.profile];
+  if (setUp === undefined) return;
+  await must(["chroot", root, "env", "-i", "PATH=/usr/sbin:/usr/bin", "/bin/dash", "-ec", setUp]);
 }
 
 /** Unmounts and deletes the disk of a stopped host. */

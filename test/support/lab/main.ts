@@ -2,10 +2,11 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { checkLabRequirements } from "./available.ts";
 import type { LabHost } from "./host.ts";
 import { attachLab, type Lab, openLab, removeLab, resolveLabNames } from "./lab.ts";
+import { type ProfileName, profileNames } from "./profiles.ts";
 import { LabError } from "./run.ts";
 
 const log = (line: string): void => {
@@ -49,10 +50,10 @@ ${lines.join("\n")}
 `;
 }
 
-async function up(words: readonly string[], options: { peers?: true }): Promise<void> {
+async function up(words: readonly string[], options: { peers?: true; profile?: ProfileName }): Promise<void> {
   const started = Date.now();
   const lab = await openLab({ ...options, log });
-  const hosts = await lab.up(hostNames(words));
+  const hosts = await lab.up(hostNames(words), options.profile);
   const seconds = ((Date.now() - started) / 1000).toFixed(1);
   log(`${hosts.length} host(s) ready after ${seconds} s. Add these settings to a circuit:\n`);
   process.stdout.write(circuitSnippet(lab, hosts));
@@ -64,7 +65,9 @@ async function up(words: readonly string[], options: { peers?: true }): Promise<
 function status(): void {
   const lab = attachRunningLab();
   for (const host of lab.hosts()) {
-    process.stdout.write(`${host.name}\t${host.address}\t${host.isRunning() ? "running" : "down"}\n`);
+    process.stdout.write(
+      `${host.name}\t${host.address}\t${host.isRunning() ? "running" : "down"}\t${host.profile}\n`,
+    );
   }
 }
 
@@ -105,6 +108,11 @@ function program(): Command {
     .command("up [hosts...]")
     .description("start hosts, given as a count (web1, web2, ...) or as names")
     .option("--peers", "install Python on new hosts, for benchmarking other tools")
+    .addOption(
+      new Option("--profile <name>", "the Debian release and programs of new hosts")
+        .choices(profileNames)
+        .conflicts("peers"),
+    )
     .action(up);
   command
     .command("down")
