@@ -6,6 +6,7 @@
  * | `npm test` | unit | Node.js and the standard shell utilities |
  * | `npm run test:integration` | integration, integration-isolated | also OpenSSH, OpenSSL, Python and others |
  * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
+ * | `npm run test:vm` | vm | QEMU, mmdebstrap, OpenTofu, and root on Linux |
  */
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -74,6 +75,18 @@ const projects = [
     globalSetup: ["test/support/lab/global-setup.ts"],
     testTimeout: 120_000,
     hookTimeout: 180_000,
+  },
+  {
+    ...labTier,
+    name: "vm",
+    include: testsIn("test/vm"),
+    // An emulated machine occupies a whole core. The tests of a file build on each other, so a retry would mislead.
+    maxWorkers: 1,
+    retry: 0,
+    sequence: { groupOrder: 2 },
+    testTimeout: 1_200_000,
+    // The first hook builds and boots the machine.
+    hookTimeout: 2_400_000,
   },
 ];
 

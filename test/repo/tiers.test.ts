@@ -32,7 +32,7 @@ function listFiles(script: string): readonly string[] {
 }
 
 test("every test file belongs to exactly one tier", () => {
-  const listed = ["test", "test:integration", "test:lab"].flatMap(listFiles);
+  const listed = ["test", "test:integration", "test:lab", "test:vm"].flatMap(listFiles);
   expect(listed.sort()).toEqual([...testFiles].sort());
 });
 

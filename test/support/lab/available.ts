@@ -2,8 +2,10 @@
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
 
-/** The programs that a lab requires, each with the Debian package that provides it. */
-const programs: Readonly<Record<string, string>> = {
+/** Maps required programs to the Debian packages that provide them. */
+type Programs = Readonly<Record<string, string>>;
+
+const containerPrograms: Programs = {
   "systemd-nspawn": "systemd-container",
   debootstrap: "debootstrap",
   ip: "iproute2",
@@ -12,6 +14,16 @@ const programs: Readonly<Record<string, string>> = {
   nsenter: "util-linux",
   flock: "util-linux",
   mount: "mount",
+};
+
+const vmPrograms: Programs = {
+  "qemu-system-x86_64": "qemu-system-x86",
+  "qemu-img": "qemu-utils",
+  mmdebstrap: "mmdebstrap",
+  mke2fs: "e2fsprogs",
+  ssh: "openssh-client",
+  "ssh-keygen": "openssh-client",
+  flock: "util-linux",
 };
 
 function isInstalled(program: string): boolean {
@@ -28,6 +40,17 @@ function isInstalled(program: string): boolean {
 
 /** Returns the reason why this machine cannot run a lab, or undefined if it can. */
 export function checkLabRequirements(): string | undefined {
+  return checkRequirements(containerPrograms);
+}
+
+/** Returns the reason why this machine cannot run the lab's virtual machine, or undefined if it can. */
+export function checkVmRequirements(): string | undefined {
+  // The build runs programs of the image in a chroot.
+  if (process.arch !== "x64") return `the virtual machine requires x64, but the CPU is ${process.arch}`;
+  return checkRequirements(vmPrograms);
+}
+
+function checkRequirements(programs: Programs): string | undefined {
   if (process.platform !== "linux") return `the lab requires Linux, but the platform is ${process.platform}`;
   if (process.getuid?.() !== 0) return "the lab requires root privileges";
   const missing = Object.keys(programs).filter((program) => !isInstalled(program));

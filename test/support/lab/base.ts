@@ -161,7 +161,7 @@ async function putFile(root: string, path: string, content: string, mode: number
  * Returns `$CONN3X_LAB_MIRROR` or the Debian mirror that this machine's apt uses. Returns undefined if neither is
  * configured, in which case debootstrap uses its default.
  */
-async function configuredMirror(): Promise<string | undefined> {
+export async function configuredMirror(): Promise<string | undefined> {
   const named = process.env.CONN3X_LAB_MIRROR;
   if (named) return named;
   const targets = await run([

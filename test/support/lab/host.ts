@@ -80,6 +80,18 @@ function shellCommand(profile: ProfileName): readonly string[] {
   return ["/usr/bin/env", "-i", `PATH=${path}`, "HOME=/root", "LANG=C.UTF-8", shell];
 }
 
+/** The operations that both a container and the virtual machine support. */
+export interface TestHost
+  extends Pick<LabHost, "name" | "address" | "hostKey" | "exec" | "must" | "bootId" | "reboot"> {
+  readonly port: number;
+}
+
+/** The hosts of a test file and their login key. Fixtures that accept it also work on the virtual machine. */
+export interface TestHosts {
+  readonly lab: { readonly keyFile: string };
+  readonly hosts: readonly TestHost[];
+}
+
 export function labHost(names: LabNames, record: HostRecord): LabHost {
   const machine = { names, record };
   const group = hostCgroupPath(machine);

@@ -3,11 +3,12 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command, Option } from "commander";
-import { checkLabRequirements } from "./available.ts";
+import { checkLabRequirements, checkVmRequirements } from "./available.ts";
 import type { LabHost } from "./host.ts";
 import { attachLab, type Lab, openLab, removeLab, resolveLabNames } from "./lab.ts";
 import { type ProfileName, profileNames } from "./profiles.ts";
 import { LabError } from "./run.ts";
+import { attachVm, removeVm, startVm } from "./vm/vm.ts";
 
 const log = (line: string): void => {
   process.stderr.write(`${line}\n`);
@@ -97,6 +98,40 @@ async function exec(name: string, command: readonly string[]): Promise<void> {
   process.exitCode = result.status;
 }
 
+async function vmUp(options: { selinux?: true }): Promise<void> {
+  const vm = await startVm(resolveLabNames({}), options.selinux ? "selinux" : "apparmor", log);
+  log(`${vm.name} is ready. Add these settings to a circuit:\n`);
+  process.stdout.write(`  hosts = {
+    ${vm.name} = { address = "${vm.address}", port = ${vm.port}, host_key = "${vm.hostKey}" }
+  }
+
+  ssh {
+    user             = "deploy"
+    private_key_file = "${vm.keyFile}"
+    become           = true
+  }
+`);
+  log('\nTo log in, run "npm run lab -- vm ssh".');
+}
+
+function addVmCommands(vm: Command): void {
+  const running = () => attachVm(resolveLabNames({}));
+  vm.command("up")
+    .description("start a clean virtual machine, replacing the current one")
+    .option("--selinux", "use SELinux instead of AppArmor")
+    .action(vmUp);
+  vm.command("ssh [command...]")
+    .description("log in as root")
+    .allowUnknownOption()
+    .action(async (command: readonly string[]) => {
+      process.exitCode = await runInteractively("ssh", [...running().sshArguments("root"), ...command]);
+    });
+  vm.command("reboot").action(() => running().reboot());
+  vm.command("down")
+    .description("stop and remove the virtual machine")
+    .action(() => removeVm(resolveLabNames({})));
+}
+
 /** The `LabHost` methods without arguments that are offered as subcommands. */
 const hostActions = ["start", "stop", "reboot", "reset", "freeze", "thaw", "cut", "mend"] as const;
 
@@ -124,11 +159,12 @@ function program(): Command {
   for (const method of hostActions) {
     command.command(`${method} <host>`).action((name: string) => attachRunningLab().host(name)[method]());
   }
+  addVmCommands(command.command("vm").description("manage a virtual machine with its own kernel"));
   return command;
 }
 
 async function main(): Promise<void> {
-  const why = checkLabRequirements();
+  const why = process.argv[2] === "vm" ? checkVmRequirements() : checkLabRequirements();
   if (why !== undefined) throw new LabError(why);
   await program().parseAsync();
 }
