@@ -28,6 +28,8 @@ interface LogicalVolume {
   readonly uuid: string;
   /** The size in bytes. */
   readonly size: number;
+  /** Whether the volume has no device although it is not flagged to skip activation. See `lv_attr` in lvs(8). */
+  readonly needsActivation: boolean;
 }
 
 interface PhysicalVolume {
@@ -58,7 +60,7 @@ physical=
 if c3x_has pvs; then
   physical=$(pvs ${reportOptions} pv_name,vg_name,vg_size,vg_free,vg_extent_size,vg_uuid,pv_uuid) || exit
   c3x_section pvs; printf '%s\n' "$physical"
-  c3x_section lvs; lvs ${reportOptions} vg_name,lv_name,lv_size,lv_uuid || exit
+  c3x_section lvs; lvs ${reportOptions} vg_name,lv_name,lv_size,lv_uuid,lv_attr || exit
 fi
 set -f --
 for device in ${subjects.flat()}; do
@@ -97,7 +99,10 @@ function parseGroups(sections: Sections): ReadonlyMap<string, VolumeGroup> {
       free: Number(free),
       extent: Number(extent),
       volumes: new Map(
-        volumes.map(([, volume = "", bytes, id = ""]) => [volume, { uuid: id, size: Number(bytes) }]),
+        volumes.map(([, volume = "", bytes, id = "", attributes = ""]) => [
+          volume,
+          { uuid: id, size: Number(bytes), needsActivation: attributes[4] === "-" && attributes[9] !== "k" },
+        ]),
       ),
       physicalVolumes: new Map(members.map(([device = "", , , , , , id = ""]) => [id, device])),
     });

@@ -14,6 +14,7 @@ import {
   type Diagnostic,
   didYouMean,
   errorAt,
+  excerpt,
   knownEntries,
   knownStrings,
   markPersistentIfMisspelled,
@@ -36,7 +37,7 @@ import { type DevicePreconditionRequest, defineStorageStep } from "../shared/ide
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";
 import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./uuid-tracking.ts";
-import { lvmScript, minimumSize, volumeOperations } from "./volumes.ts";
+import { findInactiveVolumes, lvmScript, minimumSize, volumeOperations } from "./volumes.ts";
 
 export const lvmKind = defineStorageStep(
   {
@@ -56,10 +57,22 @@ export const lvmKind = defineStorageStep(
       query: lvmFacts,
       exists: ({ facts, settings }) => facts.groups.has(settings.name),
       values: readValues,
+      differences: {
+        inactive_volumes: ({ found: { inactive_volumes } }) =>
+          typeof inactive_volumes === "string"
+            ? [
+                {
+                  text: `These logical volumes are inactive: ${excerpt(inactive_volumes)}.`,
+                  remedy: "They will be activated.",
+                },
+              ]
+            : [],
+      },
       onFailure: reportReadFailure("volume group"),
     },
     plan: {
       modify({ diff }) {
+        diff.setNew("inactive_volumes", null);
         if (diff.hasChange("devices")) diff.setNewComputed("device_uuids");
         if (diff.hasChange("volumes")) diff.setNewComputed("volume_uuids");
       },
@@ -103,7 +116,11 @@ const newDevices = ({ name, devices }: Planned<LvmSettings>, facts: LvmFacts): r
     return device?.state !== "member" || device.group !== name;
   });
 
-function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): PartialValues<LvmSettings> {
+function readValues({
+  settings,
+  facts,
+  isIgnored,
+}: ReadRequest<LvmSettings, LvmFacts>): PartialValues<LvmSettings> {
   const group = facts.groups.get(settings.name);
   if (group === undefined) return {};
   const missing = new Set(newDevices(settings, facts));
@@ -113,6 +130,7 @@ function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): Pa
   });
   return {
     ...recordUuids(settings, group, facts),
+    inactive_volumes: (!isIgnored("volumes") && findInactiveVolumes(settings, group).join(", ")) || null,
     devices: settings.devices?.filter((path) => !missing.has(path)),
     volumes: settings.volumes && Object.fromEntries(volumes),
   };

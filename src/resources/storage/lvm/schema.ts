@@ -72,6 +72,13 @@ export const lvmSettings = {
     reveals: ["volumes"],
     description: "The UUIDs of the logical volumes in `volumes`, keyed by volume name.",
   }),
+  inactive_volumes: string({
+    computed: true,
+    observed: true,
+    reveals: ["volumes"],
+    description:
+      "The names of the volumes in `volumes` that are inactive and therefore have no device, or null if there are none. The next apply activates them. A volume with the activation skip flag is not listed, and none is listed if `lvcreate_options` contains `--activate n`.",
+  }),
   on_remove: onRemoveKeepByDefault(
     "the listed volumes are removed **with their data** (as is the volume group, if `devices` is set and no other volumes remain)",
   ),

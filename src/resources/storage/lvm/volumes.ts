@@ -25,11 +25,20 @@ export function minimumSize(size: string, { extent, size: total }: VolumeGroup):
   return Math.ceil((parseSize(size) ?? 0) / extent) * extent;
 }
 
+/** Returns the names of the configured volumes that exist, but must be activated. */
+export function findInactiveVolumes(
+  { volumes, lvcreate_options }: Pick<Desired<LvmSettings>, "volumes" | "lvcreate_options">,
+  group: VolumeGroup | undefined,
+): readonly string[] {
+  if (/(?:^| )(?:-a|--activate)[ =]?l?n\b/.test(lvcreate_options?.join(" ") ?? "")) return [];
+  return knownEntries(volumes).flatMap(([name]) => (group?.volumes.get(name)?.needsActivation ? [name] : []));
+}
+
 export const lvmScript = (purpose: string, body: Script): Operation =>
   slowScript(purpose, script`export LVM_SUPPRESS_FD_WARNINGS=1; ${body}`, { work: "lvm" });
 
 /**
- * Returns the operations that create missing logical volumes and extend those that are too small.
+ * Returns the operations that activate inactive logical volumes, create missing ones and extend those that are too small.
  *
  * @param group the volume group, or undefined if the same apply creates it
  * @param groupGrows whether the apply adds devices first, which increases all `%VG` sizes
@@ -41,7 +50,15 @@ export function volumeOperations(
 ): readonly Operation[] {
   const { name } = desired;
   const takesRest = (size: string) => Number(size.endsWith("%FREE"));
-  return knownEntries(desired.volumes)
+  // Activation comes first, because the file system of an inactive volume cannot be grown with the volume.
+  const activations = findInactiveVolumes(desired, group).map((volume) =>
+    lvmScript(
+      `activate the logical volume ${name}/${volume}`,
+      script`${requireLvmUuid(`${name}/${volume}`, group!.volumes.get(volume)!)}
+lvchange --activate y ${`${name}/${volume}`}`,
+    ),
+  );
+  const allocations = knownEntries(desired.volumes)
     .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
     .flatMap(([volume, size]) => {
       const present = group?.volumes.get(volume)?.size;
@@ -49,6 +66,7 @@ export function volumeOperations(
       const mayGrow = present < minimumSize(size, group) || (groupGrows && size.endsWith("%VG"));
       return mayGrow ? [extendVolume(name, volume, size, group)] : [];
     });
+  return [...activations, ...allocations];
 }
 
 function createVolume(
