@@ -71,9 +71,21 @@ export const apparmorProfileKind = defineStep({
     query: apparmorFacts,
     exists: ({ facts }) => facts.file.content !== undefined,
     values: readValues,
+    differences: {
+      replaced: ({ found }) =>
+        found.replaced === true
+          ? [
+              {
+                text: "The profile in the kernel differs from the policy file.",
+                remedy: "It will be reloaded.",
+              },
+            ]
+          : [],
+    },
     onFailure: reportReadFailure("AppArmor profile"),
   },
   preconditions: ({ known, facts, isIgnored }) => known && checkProfile(known, facts, isIgnored("mode")),
+  plan: { modify: ({ diff }) => diff.setNew("replaced", null) },
   apply: configureProfile,
   delete: ({ prior, facts }) => removeProfile(prior, facts),
   import: nameImport,
@@ -82,6 +94,7 @@ export const apparmorProfileKind = defineStep({
 function readValues({
   settings,
   facts,
+  isIgnored,
 }: ReadRequest<ApparmorProfileSettings, ApparmorFacts>): PartialValues<ApparmorProfileSettings> {
   const content =
     settings.content === null
@@ -92,7 +105,15 @@ function readValues({
   const live = (settings.live ? liveModes(facts) : []).map((mode) => ({
     mode: mode as ApparmorFacts["linked"],
   }));
-  return driftedValues(profileSettings, settings, { mode: facts.linked, content }, ...live);
+  const drifted = driftedValues(profileSettings, settings, { mode: facts.linked, content }, ...live);
+  // The parser does not cache a policy that it forces into complain mode, so only enforced profiles can be compared.
+  const isComparable =
+    settings.live &&
+    facts.linked === "enforce" &&
+    drifted.mode === undefined &&
+    !isIgnored("mode") &&
+    !isIgnored("content");
+  return { ...drifted, replaced: (isComparable && facts.isReplaced) || null };
 }
 
 /**
@@ -164,7 +185,12 @@ function configureProfile({
   if (mode === "disabled") return [...stored, ...unload(facts)];
   // Skip the reload only when adopting a profile that already matches. An update always reloads, because the kernel
   // does not report which version it has loaded, and an interrupted run may have written the file without loading it.
-  if (prior === undefined && stored.length === 0 && liveModes(facts).every((live) => live === mode))
+  if (
+    prior === undefined &&
+    stored.length === 0 &&
+    !facts.isReplaced &&
+    liveModes(facts).every((live) => live === mode)
+  )
     return [];
   return [...stored, load(desired), ...(content === undefined ? [] : unload(facts, content))];
 }

@@ -6,12 +6,14 @@
 import {
   defineSystemQuery,
   memoizeParser,
+  raw,
   type Sections,
   script,
   splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
 import { parseLoadedProfiles } from "./profiles.ts";
+import replacedLibrary from "./replaced.sh";
 
 export const policyDirectory = "/etc/apparmor.d";
 export const securityfs = "/sys/kernel/security/apparmor";
@@ -30,6 +32,8 @@ export interface ApparmorFacts {
   readonly linked: "enforce" | keyof typeof linkDirectories;
   /** The modes of all loaded profiles by name, or undefined if AppArmor is not enabled in the kernel. */
   readonly loaded: ReadonlyMap<string, string> | undefined;
+  /** Whether a profile in the kernel differs from the compiled form of the policy file. */
+  readonly isReplaced: boolean;
   readonly hasParser: boolean;
   /** The names of all policy files, for "did you mean" suggestions. Empty unless a configured file is missing. */
   readonly names: readonly string[];
@@ -42,13 +46,15 @@ const readLoadedProfiles = memoizeParser((sections: Sections) =>
 export const apparmorFacts = defineSystemQuery<ApparmorFacts, string, { readonly name: string }>({
   subject: ({ name }) => name,
   files: (name) => [`${policyDirectory}/${name}`],
-  buildScript: (names) => script`c3x_programs apparmor_parser
+  buildScript: (names) => script`${raw(replacedLibrary)}
+c3x_programs apparmor_parser
 if [ -e ${securityfs}/profiles ]; then c3x_section loaded; cat ${securityfs}/profiles || exit; fi
 if cd ${policyDirectory} 2>/dev/null; then
   for name in ${names}; do
     for directory in ${Object.values(linkDirectories)}; do
       if [ -L "$directory/$name" ] || [ -e "$directory/$name" ]; then c3x_section "$directory/$name"; fi
     done
+    if c3x_is_replaced "$name"; then c3x_section "replaced $name"; fi
     [ -e "$name" ] || { c3x_section names; printf '%s\n' *; }
   done
 fi`,
@@ -58,6 +64,7 @@ fi`,
       (["disabled", "complain"] as const).find((mode) => sections.has(`${linkDirectories[mode]}/${name}`)) ??
       "enforce",
     loaded: readLoadedProfiles(sections),
+    isReplaced: sections.has(`replaced ${name}`),
     hasParser: sections.hasProgram("apparmor_parser"),
     names: splitNonEmptyLines(sections.get("names")),
   }),

@@ -31,5 +31,11 @@ export const profileSettings = {
     description:
       "Whether to apply changes to the running kernel. Set it to `false` when building an image, or if AppArmor will only be enabled at the next boot. Defaults to `true`.",
   }),
+  replaced: bool({
+    computed: true,
+    observed: true,
+    description:
+      "True if an enforced profile in the kernel was loaded from another policy, and null otherwise. The next apply loads the policy file again. The check requires the cache of `apparmor_parser`, and a kernel that exports its binary policies.",
+  }),
   on_remove: onRemove,
 };
