@@ -12,6 +12,7 @@ import {
   parseFstab,
   type Sections,
   script,
+  splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
 import {
@@ -21,6 +22,7 @@ import {
   optionsFile,
   parseModuleFiles,
 } from "./config-files.ts";
+import { type ModprobeDirective, modprobeDirectories, parseOtherDirectives } from "./overrides.ts";
 import type { KernelModuleSettings } from "./schema.ts";
 
 export interface KernelModuleFacts {
@@ -29,6 +31,9 @@ export interface KernelModuleFacts {
   /** The settings parsed from the kernel module's files in `modules-load.d` and `modprobe.d`. */
   readonly stored: KernelModuleFileSettings;
   readonly loaded: boolean;
+  /** The readable parameters of the loaded module. */
+  readonly parameters: ReadonlyMap<string, string>;
+  readonly otherDirectives: readonly ModprobeDirective[];
   readonly builtIn: boolean;
   readonly hasModprobe: boolean;
   /** The first fstab entry that is required at boot and needs this module. */
@@ -69,9 +74,10 @@ export const moduleFacts = defineSystemQuery<KernelModuleFacts, string, Planned<
   files: (name) => [loadFile(name), optionsFile(name)],
   buildScript: (names) => script`c3x_programs modprobe
 c3x_show ${fstabPath}
+for d in ${modprobeDirectories}; do c3x_show "$d"/*.conf; done
 unseen=
 for name in ${names.map(kernelName)}; do
-  if [ -e "/sys/module/$name/initstate" ]; then c3x_section "loaded $name"
+  if [ -e "/sys/module/$name/initstate" ]; then c3x_section "loaded $name"; grep -s '' /dev/null "/sys/module/$name/parameters"/*
   elif [ -d "/sys/module/$name" ]; then c3x_section "built in $name"
   else unseen=y
   fi
@@ -82,6 +88,13 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
     options: options!,
     stored: parseModuleFiles(name, getFileText(load!), getFileText(options!)),
     loaded: sections.has(`loaded ${kernelName(name)}`),
+    parameters: new Map(
+      splitNonEmptyLines(sections.get(`loaded ${kernelName(name)}`)).map((row) => {
+        const [, key = "", value = ""] = /([^/:]*):(.*)/.exec(row) ?? [];
+        return [key, value];
+      }),
+    ),
+    otherDirectives: parseOtherDirectives(sections, name),
     builtIn: sections.has(`built in ${kernelName(name)}`) || builtInModules(sections).has(kernelName(name)),
     hasModprobe: sections.hasProgram("modprobe"),
     bootMount: requiredMounts(sections).find(({ type }) =>

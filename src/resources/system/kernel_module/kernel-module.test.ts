@@ -10,6 +10,8 @@ const unloaded: KernelModuleFacts = {
   options: textFile(undefined),
   stored: { state: "on_demand", options: {} },
   loaded: false,
+  parameters: new Map(),
+  otherDirectives: [],
   builtIn: false,
   hasModprobe: true,
   bootMount: undefined,

@@ -47,6 +47,8 @@ import {
   optionsFile,
 } from "./config-files.ts";
 import { installedModules, type KernelModuleFacts, moduleFacts } from "./facts.ts";
+import { warnOfOverrides } from "./overrides.ts";
+import { differsInKernel, observeParameters } from "./parameters.ts";
 import { type KernelModuleSettings, moduleSettings } from "./schema.ts";
 
 export const kernelModuleKind = defineStep({
@@ -71,7 +73,11 @@ export const kernelModuleKind = defineStep({
     followUp: installedModules,
     exists: ({ facts }) => facts.load.content !== undefined || facts.options.content !== undefined,
     values({ settings, facts, isIgnored }) {
-      const drifted = driftedValues(moduleSettings, settings, facts.stored);
+      const inKernel = observeParameters(
+        settings,
+        settings.live && !isIgnored("options") ? facts.parameters : new Map(),
+      );
+      const drifted = { ...inKernel, ...driftedValues(moduleSettings, settings, facts.stored) };
       const change = isIgnored("state") ? undefined : liveChange(settings, facts);
       if (change === undefined || drifted.state !== undefined) return drifted;
       return { ...drifted, state: change === "load" ? "on_demand" : "loaded" };
@@ -91,7 +97,15 @@ export const kernelModuleKind = defineStep({
     onFailure: reportReadFailure("kernel module"),
   },
   preconditions: ({ known, facts, isIgnored }) => known && checkModule(known, facts, isIgnored("state")),
-  plan: { check: ({ known, facts }) => known && warnIfBuiltIn(known, facts) },
+  plan: {
+    modify({ diff }) {
+      if (diff.hasChange("options") || diff.hasChange("state") || diff.hasChange("live"))
+        diff.setNewComputed("effective");
+    },
+    check: ({ known, facts }) =>
+      known && [...warnIfBuiltIn(known, facts), ...warnOfOverrides(known.name, known, facts.otherDirectives)],
+  },
+  display: { hidden: ["effective"] },
   apply: configureModule,
   delete: ({ prior: { name }, facts }) => [
     ...removeText(facts.load, systemFile(loadFile(name))),
@@ -174,7 +188,7 @@ function configureModule({
   const advice =
     "The module will be blocked after the next reboot. If it must stay loaded until then, set live = false.";
   return [
-    ...(staysLoaded ? setParameters(name, stored, facts) : []),
+    ...(staysLoaded && !isIgnored("options") ? setParameters(name, stored, facts) : []),
     ...writeText(facts.options, formatOptionsFile(name, stored), systemFile(optionsFile(name))),
     ...(change === "load" ? [slowScript(`load the module ${name}`, script`modprobe ${name}`)] : []),
     ...(stored.state === "loaded"
@@ -193,11 +207,11 @@ function configureModule({
 function setParameters(
   name: string,
   { options }: KernelModuleFileSettings,
-  { stored }: KernelModuleFacts,
+  { stored, parameters }: KernelModuleFacts,
 ): readonly Operation[] {
   const [before, after] = [new Map(knownEntries(stored.options)), new Map(knownEntries(options))];
   const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (key) => before.get(key) !== after.get(key),
+    (key) => before.get(key) !== after.get(key) || differsInKernel(parameters, key, after.get(key)!),
   );
   if (changed.length === 0) return [];
   const attempts = changed.map((key) => {

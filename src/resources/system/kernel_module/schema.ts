@@ -1,7 +1,16 @@
 /**
  * @module Settings of `conn3x_kernel_module`.
  */
-import { bool, entries, matching, oneOf, onRemove, string, stringMap } from "../../framework/index.ts";
+import {
+  bool,
+  entries,
+  matching,
+  oneOf,
+  onRemove,
+  recordedIdentity,
+  string,
+  stringMap,
+} from "../../framework/index.ts";
 
 export type KernelModuleSettings = typeof moduleSettings;
 
@@ -36,6 +45,12 @@ export const moduleSettings = {
     default: true,
     description:
       "Whether to apply changes to the running kernel. If false, Conn3x only writes the configuration files, which is useful when building an image or if the module is in use until the next boot. Defaults to `true`.",
+  }),
+  effective: stringMap({
+    ...recordedIdentity,
+    reveals: ["options"],
+    description:
+      "The values that the kernel reported after `options` was applied. A value differs from `options` if the module rounds it or must be reloaded. This difference is not treated as drift. Parameters that the module does not publish in `/sys/module` are missing, and their drift cannot be detected.",
   }),
   on_remove: onRemove,
 };
