@@ -75,15 +75,37 @@ const isImplicitFlag = (flag: string, options: MountOptionList, { type }: LiveMo
  */
 const maxPageBytes = 64 * 1024;
 
+/** Options that the kernel always reports while they are in effect, each with the option that turns it off. */
+const reportedOptions = new Map([
+  ["sync", "async"],
+  ["lazytime", "nolazytime"],
+  ["nosymfollow", "symfollow"],
+]);
+
+/** Returns the option that the kernel uses instead of a configured one, if the kernel reports it reliably. */
+function findReplacedOption(option: string, wanted: MountOptionList, live: LiveMount): string | undefined {
+  // A bind mount shares most options with its source, and a FUSE daemon interprets its options itself.
+  if (isBind(wanted) || live.type.startsWith("fuse")) return undefined;
+  const opposite = reportedOptions.get(option);
+  if (opposite !== undefined)
+    return live.options.includes(option) || wanted.includes(opposite) ? undefined : opposite;
+  const key = /^(?:errors|commit)=/.exec(option)?.[0];
+  if (key === undefined || !live.type.startsWith("ext")) return undefined;
+  const [configured, actual] = [wanted, live.options].map((list) =>
+    list.findLast((one) => one.startsWith(key)),
+  );
+  return option === configured ? actual : undefined;
+}
+
 /**
  * Returns the options to report for an active mount. These are the configured options, with any that have drifted
  * replaced by their actual values.
  *
- * Only generic flags such as `ro` and the size of a tmpfs are compared. The kernel rewrites file-system-specific
- * options, so they cannot be compared reliably.
+ * Only generic flags such as `ro`, the size of a tmpfs and two options of ext4 are compared. The kernel rewrites other
+ * file-system-specific options, so they cannot be compared reliably.
  */
 export function observeLiveOptions(wanted: MountOptionList, live: LiveMount): MountOptionList {
-  let options = wanted;
+  let options = wanted.map((one) => findReplacedOption(one, wanted, live) ?? one);
   for (const [flag, opposites] of Object.entries(flags)) {
     const isSet = live.options.includes(flag);
     const expected = getFlag(wanted, flag) ?? (isSet && isImplicitFlag(flag, wanted, live));

@@ -64,7 +64,7 @@ export const mountSettings = {
     observed: true,
     default: [],
     description:
-      "The mount options. Changing them remounts the file system. Drift detection compares all options with `/etc/fstab`. For the active mount, it compares only `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs.",
+      "The mount options. Changing them remounts the file system. Drift detection compares all options with `/etc/fstab`. For the active mount, it compares only `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime`, the `size` of a tmpfs, and, if they are configured, `sync`, `lazytime`, `nosymfollow` and the `errors` and `commit` options of ext4.",
     check: each(checkOption),
     equivalent: areSameOptions,
   }),
