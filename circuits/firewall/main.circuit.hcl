@@ -1,9 +1,12 @@
 locals {
   ssh = { ports = var.ssh_ports, protocol = "tcp", from = var.ssh_from }
 
+  # Podman's DNS server runs on the host, so the queries of containers are incoming connections.
+  dns = [for protocol in ["tcp", "udp"] : { ports = [53], protocol = protocol, from = var.container_subnets }]
+
   # Rules are keyed by port, protocol and source, so renaming an entry has no effect and entries can overlap.
   rules = merge(flatten([
-    for rule in flatten([local.ssh, values(var.allow)]) : [
+    for rule in flatten([local.ssh, local.dns, values(var.allow)]) : [
       for port in rule.ports : {
         for from in rule.from : "${port}/${rule.protocol} from ${from}" => {
           port     = tostring(port)

@@ -43,6 +43,13 @@ variable "ssh_from" {
   }
 }
 
+variable "container_subnets" {
+  description = "The networks that may query the host's DNS port, which Podman containers need to resolve names. The default is the range from which Podman assigns subnets to new networks."
+  type        = set(string)
+  default     = ["10.89.0.0/16"]
+  nullable    = false
+}
+
 variable "block" {
   description = "The addresses and networks to block on all ports. An allow rule for the same source or a narrower source takes precedence."
   type        = set(string)
