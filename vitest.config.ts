@@ -6,7 +6,7 @@
  * | `npm test` | unit | Node.js and the standard shell utilities |
  * | `npm run test:integration` | integration, integration-isolated | also OpenSSH, OpenSSL, Python and others |
  * | `npm run test:lab` | engines, lab | also OpenTofu, Chromium, and root on Linux |
- * | `npm run test:vm` | vm | QEMU, mmdebstrap, OpenTofu, and root on Linux |
+ * | `npm run test:vm` | vm | QEMU, mmdebstrap, and root on Linux |
  */
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";

@@ -4,13 +4,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import type { labHosts } from "../support/lab/for-tests.ts";
+import type { TestHosts } from "../support/lab/host.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");
 
 /** Creates the configuration directory. Call it inside a test. `outside` is HCL to place outside the circuit block. */
-export function createCircuitFixture(lab: ReturnType<typeof labHosts>, steps: string, outside = "") {
+export function createCircuitFixture(lab: TestHosts, steps: string, outside = "") {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-circuit-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const text = `${outside}\ncircuit "test" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}\n}\n`;

@@ -12,10 +12,15 @@ import {
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { labHosts } from "../support/lab/for-tests.ts";
+import type { TestHosts } from "../support/lab/host.ts";
 
 /** Registers the fixture's hooks and returns its helpers. Call it once at the top of `describeLab`. */
 export function createKindFixture() {
-  const lab = labHosts(1);
+  return createKindFixtureOn(labHosts(1));
+}
+
+/** Does the same as {@link createKindFixture} for a host that is already reserved, such as the virtual machine. */
+export function createKindFixtureOn<Reserved extends TestHosts>(lab: Reserved) {
   let provider: Provider;
   // The provider caches planning data for its lifetime, so each test needs a new one.
   beforeEach(async () => {
@@ -24,9 +29,10 @@ export function createKindFixture() {
   });
   afterAll(() => provider?.close());
 
-  const host = () => lab.hosts[0]!;
+  const host = (): Reserved["hosts"][0] => lab.hosts[0]!;
   const ssh = (more: PlainObject = {}): PlainObject => ({
     address: host().address,
+    ...(host().port !== 22 && { port: host().port }),
     user: "deploy",
     private_key_file: lab.lab.keyFile,
     host_key: host().hostKey,

@@ -8,7 +8,7 @@ import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
-import type { labHosts } from "../support/lab/for-tests.ts";
+import type { TestHosts } from "../support/lab/host.ts";
 
 /**
  * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
@@ -17,13 +17,14 @@ import type { labHosts } from "../support/lab/for-tests.ts";
  * @param file the caller's `import.meta.filename`
  * @returns a function that returns the host, for use in further suites
  */
-export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string): () => ContractHost {
+export function labContractSuite(lab: TestHosts, file: string): () => ContractHost {
   let roots = 0;
   const stage = (): ContractHost => {
     const [host] = lab.hosts;
     return {
       ssh: {
         address: host!.address,
+        port: host!.port,
         user: "deploy",
         private_key_file: lab.lab.keyFile,
         host_key: host!.hostKey,

@@ -7,7 +7,7 @@ const loaded = "/sys/kernel/security/apparmor/profiles";
 
 export const contract: KindContract = {
   type: "conn3x_apparmor_profile",
-  labTest: "system/kernel.test.ts",
+  labTest: "../vm/kernel.test.ts",
   valid: settings,
   invalid: [
     [{ name: "/usr/bin/a" }, "name"],
@@ -23,7 +23,7 @@ export const contract: KindContract = {
       known: "name",
       edited: () => ({ ...settings, mode: "complain" }),
       another: () => ({ name: "another", content: "profile another {\n}\n" }),
-      drift: { script: () => `: >${loaded}`, paths: ["mode"] },
+      drift: { script: () => `apparmor_parser --remove ${file}`, paths: ["mode"] },
       proof: () => `[ -f ${file} ] && grep -x 'contract (enforce)' ${loaded}`,
       vanish: () => `rm -f ${file}`,
     },
@@ -32,7 +32,7 @@ export const contract: KindContract = {
     { settings: { ...settings, mode: "enforce" } },
     {
       content: [`echo '# theirs' >>${file}`, `grep theirs ${file}`],
-      mode: [`sed -i s/enforce/complain/ ${loaded}`, `grep -x 'contract (complain)' ${loaded}`],
+      mode: [`apparmor_parser --replace --complain ${file}`, `grep -x 'contract (complain)' ${loaded}`],
     },
   ),
 };

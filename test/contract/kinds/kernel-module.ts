@@ -5,7 +5,7 @@ const settings = { name: "dummy", options: { numdummies: "2" } };
 
 export const contract: KindContract = {
   type: "conn3x_kernel_module",
-  labTest: "system/kernel.test.ts",
+  labTest: "../vm/kernel.test.ts",
   valid: settings,
   invalid: [
     [{ name: "dummy.ko" }, "name"],
@@ -19,7 +19,7 @@ export const contract: KindContract = {
       settings: () => settings,
       known: "name",
       edited: () => ({ ...settings, state: "blocked" }),
-      another: () => ({ name: "usb-storage" }),
+      another: () => ({ name: "nbd" }),
       drift: { script: () => "rmmod dummy", paths: ["state"] },
       proof: () =>
         "[ -d /sys/module/dummy ] && grep -rx dummy /etc/modules-load.d && modprobe -c | grep numdummies | tail -n 1 | grep =2",

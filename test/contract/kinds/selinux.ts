@@ -2,12 +2,12 @@ import type { KindContract } from "../kind-contract.ts";
 import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { port: "8090/tcp", type: "http_port_t" };
-const ports = "/var/lib/selinux/targeted/active/ports.local";
+const ports = "/var/lib/selinux/default/active/ports.local";
 const retype = "semanage port -m -t ftp_port_t -p tcp 8090";
 
 export const contract: KindContract = {
   type: "conn3x_selinux",
-  labTest: "system/kernel.test.ts",
+  labTest: "../vm/selinux.test.ts",
   valid: settings,
   invalid: [
     [{ port: "9999" }, "port"],

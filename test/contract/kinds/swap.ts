@@ -5,7 +5,7 @@ const settings = { path: "/var/swap1", size: "1M", priority: 5 };
 
 export const contract: KindContract = {
   type: "conn3x_swap",
-  labTest: "system/storage.test.ts",
+  labTest: "../vm/storage.test.ts",
   valid: settings,
   invalid: [
     [{ path: "swap" }, "path"],

@@ -11,7 +11,7 @@ export const managedPaths = "/srv/interrupted";
 type Target = Pick<LabHost, "name" | "address" | "hostKey"> & { readonly port: number };
 
 /** Renders the `hosts` argument and the `ssh` block that connect a circuit to lab hosts. */
-export function renderHostBlocks(lab: Lab, hosts: readonly Target[]): string {
+export function renderHostBlocks(lab: Pick<Lab, "keyFile">, hosts: readonly Target[]): string {
   const entries = hosts.map(({ name, address, port, hostKey }) => {
     const location = `address = "${address}"${port === 22 ? "" : `, port = ${port}`}`;
     return `    ${name} = { ${location}, host_key = "${hostKey}" }\n`;

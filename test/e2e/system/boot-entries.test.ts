@@ -6,7 +6,6 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
@@ -20,7 +19,6 @@ describeLab("fstab entries at boot", () => {
   const expectBootable = () => must("findmnt --verify && unshare -m mount -a");
 
   beforeAll(async () => {
-    await must(swapStub);
     for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "32M"));
   });
   afterAll(() => {
@@ -193,7 +191,7 @@ command -v mkfs.vfat || ln -s /bin/false /usr/local/sbin/mkfs.vfat`);
     await must(
       "umask 077; head -c 1M /dev/zero >/var/swap; mkswap -L old /var/swap; echo 'LABEL=old none swap sw 0 0' >/etc/fstab",
     );
-    await settled("swap", { path: "/var/swap", size: "2M" });
+    await settled("swap", { path: "/var/swap", size: "2M", active: false });
     expect(await must("findmnt --fstab -no SOURCE")).toBe("/var/swap\n");
   });
 });

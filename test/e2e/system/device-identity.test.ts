@@ -13,7 +13,6 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
-import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
@@ -28,7 +27,7 @@ describeLab("device identity", () => {
 
   beforeAll(async () => {
     await install("lvm2");
-    await must(`${swapStub}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    await must(`printf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
     for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "20M"));
   });
   afterAll(() => {
@@ -36,7 +35,7 @@ describeLab("device identity", () => {
   });
   beforeEach(async () => {
     await must(
-      "umount /mnt/data; rm -f /usr/local/sbin/findmnt /usr/local/sbin/lvs /usr/local/sbin/blkid; : >/etc/fstab; echo Filename >/run/swaps; wipefs -af /dev/lab/*",
+      "umount /mnt/data; rm -f /usr/local/sbin/findmnt /usr/local/sbin/lvs /usr/local/sbin/blkid; : >/etc/fstab; wipefs -af /dev/lab/*",
     );
   });
 
@@ -49,6 +48,8 @@ describeLab("device identity", () => {
     on_remove: "delete",
   };
   const mount = { path: "/mnt/data", source: a, type: "ext4", mounted: false };
+  // A container cannot activate swap space.
+  const swap = { path: a, active: false };
   const larger = { volumes: { one: "8M" } };
   const foreignExt4 = `mkfs.ext4 -L foreign ${b} 4M && ${exchangeNames}`;
   const foreignSwap = `mkswap ${b} && ${exchangeNames}`;
@@ -65,8 +66,8 @@ describeLab("device identity", () => {
       { label: "new" },
     ],
     ["filesystem", "a blank disk", filesystem, exchangeNames, { label: "new" }],
-    ["swap", "another swap area", { path: a }, foreignSwap, { priority: 1 }],
-    ["swap", "a blank disk", { path: a }, exchangeNames, { priority: 1 }],
+    ["swap", "another swap area", swap, foreignSwap, { priority: 1 }],
+    ["swap", "a blank disk", swap, exchangeNames, { priority: 1 }],
     ["mount", "another file system", mount, foreignExt4, { mounted: true }],
     ["lvm", "a blank disk", group, exchangeNames, larger],
     ["lvm", "another volume group", group, foreignGroup, larger],
@@ -108,7 +109,7 @@ describeLab("device identity", () => {
   );
 
   test.each<[string, PlainObject, string]>([
-    ["swap", { path: a }, foreignSwap],
+    ["swap", swap, foreignSwap],
     ["mount", mount, foreignExt4],
     ["lvm", group, foreignGroup],
   ])("%s records the identity at the first refresh if the state lacks it", async (kind, settings, change) => {
@@ -147,7 +148,7 @@ describeLab("device identity", () => {
     const restoreContents = `dd if=/run/head of=${a} conv=fsync`;
     const rows: [kind: string, settings: PlainObject, foreign: string][] = [
       ["filesystem", filesystem, foreignExt4],
-      ["swap", { path: a }, foreignSwap],
+      ["swap", swap, foreignSwap],
       ["lvm", group, foreignGroup],
       ["mount", { ...mount, options: ["nofail"] }, foreignExt4],
     ];
@@ -183,7 +184,7 @@ describeLab("device identity", () => {
       "%s is destroyed without a disk, and formats a blank one",
       async (kind, settings) => {
         const stored = await settled(kind, settings);
-        await must(`${hideContents} && echo Filename >/run/swaps`);
+        await must(hideContents);
         const absent = await refreshDetached(kind, stored);
         await whileDetached(async () => {
           expect(await refreshedPlanErrors(kind, settings, absent)).toContain(a);
@@ -252,7 +253,14 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
   test.each([
     ["mount", "/opt/m1", "/srv/link/m1", tmpfs, "touch /opt/m1/data", "test -e /opt/m1/data"],
     ["mount", "/srv/link/m2", "/opt/m2", tmpfs, "touch /opt/m2/data", "test -e /opt/m2/data"],
-    ["swap", "/opt/s", "/srv/link/s", 'size = "1M"', "ln /opt/s /opt/same", "test /opt/s -ef /opt/same"],
+    [
+      "swap",
+      "/opt/s",
+      "/srv/link/s",
+      'size = "1M"\nactive = false',
+      "ln /opt/s /opt/same",
+      "test /opt/s -ef /opt/same",
+    ],
   ])(
     "keeps the %s %s when another step declares it as %s",
     async (kind, path, other, rest, fill, hasData) => {

@@ -1,6 +1,6 @@
 /**
- * Tests mounts, file systems, swap and LVM on loop devices. Volumes are not activated and swapon is a stub, because
- * both would affect the test machine.
+ * Tests mounts, file systems and LVM on loop devices. Volumes are not activated, because that would affect the test
+ * machine. The tests in `test/vm` cover active volumes and swap.
  */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -8,7 +8,6 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { storageCases } from "../removal/cases.ts";
 import { defineRemovalTests } from "../removal/removal-suite.ts";
-import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
@@ -17,10 +16,8 @@ describeLab("storage kinds", () => {
     lab,
     host,
     must,
-    cat,
     install,
     settled,
-    again,
     object,
     driver,
     problem,
@@ -35,7 +32,7 @@ describeLab("storage kinds", () => {
   const blank = () => must("wipefs -af /dev/lab/*; echo '# theirs' >/etc/fstab");
   beforeAll(async () => {
     await install("lvm2 xfsprogs dosfstools");
-    await must(`${swapStub}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    await must(`printf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
     for (const name of ["a", "b", "c"]) releases.push(await attachDevice(host(), name, "404M"));
   });
   afterAll(() => {
@@ -231,38 +228,6 @@ describeLab("storage kinds", () => {
       await must(`dumpe2fs -h ${a} | grep 'Block count: *${404 * 256}' && mkfs.ext4 -F ${a}`);
       expect(await refreshedPlanErrors("filesystem", undefined, grown)).toContain("Nothing was removed");
       await must(`blkid -p ${a}`);
-    });
-  });
-
-  describe("swap", () => {
-    beforeEach(async () => void (await blank()));
-
-    test.each([
-      [{ path: "/etc/passwd", size: "1M" }, "not a swap file"],
-      [{ path: a }, "already contains data (ext2)"],
-    ])("%j is not formatted", async (settings, text) => {
-      await must(`mkfs.ext2 ${a} 4M`);
-      expect(await planText("swap", settings)).toContain(text);
-    });
-
-    test("writes one fstab entry per swap area and keeps the existing source name", async () => {
-      await must(`mkswap -L old ${a}; echo 'LABEL=old swap swap discard 0 0' >/etc/fstab`);
-      await settled("swap", { path: a, active: false });
-      await settled("swap", { path: b, priority: 0 });
-      expect(await cat("/etc/fstab")).toBe(
-        `LABEL=old swap swap discard,noauto 0 0\n${b} none swap sw,pri=0 0 0\n`,
-      );
-      expect(await imported("swap", b)).toMatchObject({ priority: 0 });
-    });
-
-    test("keeps the old swap file in use if the new size does not fit", async () => {
-      await must("mkdir /small; mount -t tmpfs -o size=4M,mode=755 none /small");
-      const small = { path: "/small/swap", size: "1M" };
-      const made = await settled("swap", small);
-      expect(await applyText("swap", { ...small, size: "8M" }, made)).toContain("has only 3 MiB free");
-      expect(await again("swap", small, made)).toBe("none");
-      await removed("swap", made);
-      expect(await must("ls -A /small")).toBe("");
     });
   });
 

@@ -4,10 +4,18 @@ import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
-import { createKindFixture } from "../kind-fixture.ts";
+import { labHosts } from "../../support/lab/for-tests.ts";
+import type { TestHosts } from "../../support/lab/host.ts";
+import { createKindFixtureOn } from "../kind-fixture.ts";
 
+/** Reserves a container and returns the helpers for it. */
 export function setUpSystemTests() {
-  const stage = createKindFixture();
+  return setUpSystemTestsOn(labHosts(1));
+}
+
+/** Returns the helpers for a host that is already reserved, such as the virtual machine. */
+export function setUpSystemTestsOn<Reserved extends TestHosts>(lab: Reserved) {
+  const stage = createKindFixtureOn(lab);
   const must = (script: string) => stage.host().must(script);
   /** Applies the settings, and asserts that there are no diagnostics and that the next plan is empty. */
   const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {

@@ -64,7 +64,10 @@ const buildScript = `set -e
 chmod 700 .
 cp -a "$1" root
 ${Object.entries(files)
-  .map(([path, text]) => `mkdir -p "$(dirname root/${path})"; rm -f root/${path}; cat >root/${path} <<'END'\n${text}\nEND`)
+  .map(
+    ([path, text]) =>
+      `mkdir -p "$(dirname root/${path})"; rm -f root/${path}; cat >root/${path} <<'END'\n${text}\nEND`,
+  )
   .join("\n")}
 ssh-keygen -q -t ed25519 -N '' -C conn3x-lab -f key
 cp key.pub root/tmp/
