@@ -18,6 +18,10 @@ test.each([
     "a ALL=(ALL:ALL) NOPASSWD: SETENV: /bin/x 1\\,2\\,3, /bin/y\n",
   ],
   [{ users: ["#x", "#1000", "!%#27"], commands: ["ALL"] }, "\\#x,#1000,!%#27 ALL=(root) ALL\n"],
+  [{ users: ["a"], commands: ["/bin/x ^[[:alpha:]]+$"] }, "a ALL=(root) /bin/x ^[[:alpha:]]+$\n"],
+  [{ users: ["a"], commands: ["/bin/x=y ^a{1,2}=#$"] }, "a ALL=(root) /bin/x\\=y ^a{1,2}=\\#$\n"],
+  [{ users: ["a"], commands: ["sudoedit ^/etc/a:b$"] }, "a ALL=(root) sudoedit ^/etc/a:b$\n"],
+  [{ users: ["a"], commands: ["/bin/x ^a$, ALL, ^b$"] }, "a ALL=(root) /bin/x ^a$\\, ALL\\, ^b$\n"],
   [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
   [{ content: "# no end" }, "# no end\n"],
 ])("renders the settings %j", (settings, text) =>

@@ -3,6 +3,21 @@
 import { type AccountRequirement, knownStrings, type Planned, type Settings } from "../../framework/index.ts";
 import type { renderedFrom, SudoersSettings } from "./schema.ts";
 
+/** Matches a program whose arguments are one regular expression, which ends at its first unescaped `$`. */
+const regexpCommand = /^(!?(?:\/(?:\\.|[^\\ ])+|sudoedit) +)(\^(?:\\.|[^\\$])*\$)$/;
+
+const escapeMatches = (text: string, special: RegExp): string =>
+  text.replace(special, (one) => one.padStart(2, "\\"));
+
+/**
+ * Escapes the characters of a command that are special in sudoers. In a regular expression, only `#` is special, and
+ * sudo passes any other backslash on to regcomp(3). See "Regular expressions" in sudoers(5).
+ */
+function escapeCommand(command: string): string {
+  const [, literal = command, regexp = ""] = regexpCommand.exec(command) ?? [];
+  return escapeMatches(literal, /\\.|[,:=#]/g) + escapeMatches(regexp, /\\.|#/g);
+}
+
 /** Renders the content of a sudoers file from a step's settings. */
 export function renderSudoers(
   settings: Pick<Settings<SudoersSettings>, (typeof renderedFrom)[number]>,
@@ -14,9 +29,7 @@ export function renderSudoers(
     // "#" starts a comment unless it introduces a numeric ID.
     .map((name) => name.replace(/[\\ ,:=()"]|#(?!-?\d+$)/g, "\\$&"))
     .join(",");
-  const commands = (settings.commands ?? []).map((command) =>
-    command.replace(/\\.|[,:=#]/g, (one) => one.padStart(2, "\\")),
-  );
+  const commands = (settings.commands ?? []).map(escapeCommand);
   const tags = `${nopasswd ? "NOPASSWD: " : ""}${setenv ? "SETENV: " : ""}`;
   return [
     ...(settings.defaults ?? []).map((one) => `Defaults${users && `:${users}`} ${one}\n`),
