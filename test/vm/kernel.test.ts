@@ -5,7 +5,7 @@ import { setUpSystemTestsOn } from "../e2e/system/system-fixture.ts";
 import { describeVm, reserveVm } from "../support/lab/vm/for-tests.ts";
 
 describeVm("kernel", () => {
-  const { lab, must, cat, settled, apply, again, problem, planText, applyText, removed, imported } =
+  const { lab, must, cat, settled, driver, apply, again, problem, planText, applyText, removed, imported } =
     setUpSystemTestsOn(reserveVm());
 
   describe("kernel_module", () => {
@@ -38,6 +38,14 @@ describeVm("kernel", () => {
       const text = await planText("kernel_module", { name: "tcp_bbr", ...settings });
       await must(`rm /etc/modprobe.d/${file}`);
       expect(text).toContain(`warning: /etc/modprobe.d/${file}`);
+    });
+
+    test("names a file that starts to block the module after the apply", async () => {
+      const made = await settled("kernel_module", { name: "loop" });
+      await must("echo blacklist loop >/etc/modprobe.d/loop.conf");
+      expect((await driver("kernel_module").read(made)).diagnostics).toMatchObject([
+        { code: "kernel-module-overridden" },
+      ]);
     });
 
     test("treats a built-in module as loaded and refuses to block it", async () => {

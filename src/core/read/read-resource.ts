@@ -219,7 +219,7 @@ async function buildReadResponse(
       { ...rememberApplied(kind.schema, applied, state, data), exact: exactNames(kind, found.facts, seen) },
       planned,
     ),
-    diagnostics: [],
+    diagnostics: kind.refreshWarnings?.(found.facts, object) ?? [],
   };
 }
 

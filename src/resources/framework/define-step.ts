@@ -168,6 +168,7 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
     isPresent: isPresent && ((facts) => isPresent({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
+    refreshWarnings: read.warnings && ((facts, object) => read.warnings!(readRequest(facts, object)) ?? []),
     differences: read.differences && differenceHooks(read.differences, requests),
     exact:
       exactNames &&

@@ -164,6 +164,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * stored value, the stored value is kept to avoid a spurious diff.
    */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
+  /** Returns the warnings that every refresh reports, such as another file that overrides the declared value. */
+  readonly refreshWarnings?: (facts: F, object: PlainObject) => readonly Diagnostic[];
   /** Describes drift in plain sentences for attributes whose raw value, such as a hash, would not help the user. */
   readonly differences?: DriftDescriptionHooks<F>;
   /**

@@ -347,6 +347,11 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    */
   readonly values: (request: ReadRequest<S, NoInfer<F>>) => ReturnedValues<S, N>;
   /**
+   * Returns warnings about conditions that an apply cannot repair, such as another file that overrides the value. Every
+   * refresh reports them, whereas {@link PlanHooks.check} runs only for an object that changes.
+   */
+  readonly warnings?: (request: ReadRequest<S, NoInfer<F>>) => Problems;
+  /**
    * Describes drift in readable sentences for attributes that only summarise it, such as a digest or a boolean flag.
    * Plans, drift reports and errors show the sentences instead of the attribute. Return undefined to show the
    * attribute's values. Pass text from the host through `excerpt`, and never quote a secret.

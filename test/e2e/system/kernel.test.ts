@@ -8,7 +8,7 @@ import { labContractSuite } from "../lab-contract.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("kernel settings", () => {
-  const { lab, must, cat, settled, apply, again, problem, planText, applyText, imported } =
+  const { lab, must, cat, driver, settled, apply, again, problem, planText, applyText, imported } =
     setUpSystemTests();
   labContractSuite(lab, import.meta.filename);
 
@@ -56,6 +56,14 @@ describeLab("kernel settings", () => {
       expect(await planText("sysctl", { name: "net.ipv4.tcp_sack", value: "0" })).toContain(
         "warning: /etc/sysctl.conf sets",
       );
+    });
+
+    test("names a file that starts to override the parameter after the apply", async () => {
+      const settings = { name: "net.ipv4.tcp_dsack", value: "0" };
+      const made = await settled("sysctl", settings);
+      await must("echo net.ipv4.tcp_dsack=1 >/etc/sysctl.d/zzz.conf");
+      const { diagnostics } = await driver("sysctl").read(made);
+      expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("/etc/sysctl.d/zzz.conf sets") }]);
     });
 
     test("sets several parameters concurrently, including missing, write-only and file-only ones", async () => {

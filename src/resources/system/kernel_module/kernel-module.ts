@@ -82,6 +82,7 @@ export const kernelModuleKind = defineStep({
       if (change === undefined || drifted.state !== undefined) return drifted;
       return { ...drifted, state: change === "load" ? "on_demand" : "loaded" };
     },
+    warnings: ({ settings, facts }) => warnOfOverrides(settings.name, facts.stored, facts.otherDirectives),
     differences: {
       state({ host }) {
         if (

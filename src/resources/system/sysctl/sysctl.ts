@@ -32,6 +32,7 @@ import {
   reportReadFailure,
   type Script,
   type Settings,
+  type Stored,
   script,
   sharedFile,
   suggestName,
@@ -69,6 +70,7 @@ export const sysctlKind = defineStep({
     query: sysctlFacts,
     exists: ({ facts }) => facts.stored !== undefined,
     values: readValues,
+    warnings: ({ settings, facts }) => warnOfOverride(settings, facts),
     onFailure: reportReadFailure("kernel parameter"),
   },
   preconditions: ({ known, facts }) => known && checkParameterExists(known, facts),
@@ -150,8 +152,12 @@ function checkParameterExists(
   return [markPersistentIfMisspelled(similar !== undefined, error)];
 }
 
-function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {
-  if (override === undefined || normalizeValue(override.value) === normalizeValue(value)) return [];
+function warnOfOverride(
+  { name, value }: Pick<Stored<SysctlSettings>, "name" | "value">,
+  { override }: SysctlFacts,
+): Problems {
+  if (override === undefined || value === null || normalizeValue(override.value) === normalizeValue(value))
+    return [];
   const detail = `${override.path} sets ${name} to a different value, and takes precedence because "sysctl --system" reads it later. Remove the parameter from that file.`;
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
