@@ -2,7 +2,7 @@
  * @module Reads and edits one option in the `Host` blocks of an ssh_config(5) file.
  */
 
-import type { TextLine } from "../../framework/index.ts";
+import { moveOutsideBlocks, type TextLine } from "../../framework/index.ts";
 import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
 import { insertLines } from "../shared/openssh/ssh-file.ts";
 
@@ -76,20 +76,56 @@ export function setOption(
       [`Host ${host}`, ...values.map((value) => `    ${name} ${value}`)],
       findNewBlockIndex(lines, blocks, host),
     );
+  if (findOptionValues(lines, host, name).length === 0) {
+    const { index, indent } = findEndOfOptions(first.lines);
+    const start = flattenBlocks(blocks.slice(0, blocks.indexOf(first))).length;
+    const added = values.map((value) => `${indent}${name} ${value}`);
+    return insertLines(
+      lines,
+      added,
+      avoidMarkers(lines, start + index, (line) => first.lines.indexOf(line) > 0),
+    );
+  }
   return blocks.flatMap((block) =>
     block.host === host ? editBlock(block.lines, name, block === first ? values : []) : block.lines,
   );
 }
 
+/**
+ * Moves an insertion point out of the markers of a `block` step, unless that would change the `Host` block that an
+ * option belongs to.
+ *
+ * @param canPass checks whether the new lines may be moved past an option line
+ */
+function avoidMarkers(
+  lines: readonly TextLine[],
+  index: number,
+  canPass: (line: TextLine) => boolean,
+): number {
+  const isReachable = (target: number) =>
+    lines
+      .slice(Math.min(index, target), Math.max(index, target))
+      .every((line) => parseOption(line.text) === undefined || canPass(line));
+  return (
+    (["after", "before"] as const).map((side) => moveOutsideBlocks(lines, index, side)).find(isReachable) ??
+    index
+  );
+}
+
+/** Returns the index after the last option of a `Host` block, and the indentation for new options. */
+function findEndOfOptions(lines: readonly TextLine[]) {
+  const last = lines.findLastIndex(({ text }) => parseOption(text) !== undefined);
+  return { index: last + 1, indent: last === 0 ? "    " : /^\s*/.exec(lines[last]?.text ?? "")![0] };
+}
+
 function editBlock(lines: readonly TextLine[], name: string, values: readonly string[]): readonly TextLine[] {
   const optionIndex = lines.findIndex((line) => setsOption(line, name));
-  const last = lines.findLastIndex(({ text }) => parseOption(text) !== undefined);
-  const indent = last === 0 ? "    " : /^\s*/.exec(lines[last]!.text)![0];
+  const { index, indent } = findEndOfOptions(lines);
   const others = lines.filter((line) => !setsOption(line, name));
   const edited = insertLines(
     others,
     values.map((value) => `${indent}${name} ${value}`),
-    optionIndex < 0 ? last + 1 : optionIndex,
+    optionIndex < 0 ? index : optionIndex,
   );
   const isEmptied = optionIndex >= 0 && edited.slice(1).every(({ text }) => parseOption(text) === undefined);
   return isEmptied ? edited.slice(1) : edited;
@@ -107,6 +143,17 @@ function findNewBlockIndex(
   const general = blocks.find((block) => block.host === undefined || /[*?]/.test(block.host));
   if (host === "*" || general === undefined) return lines.length;
   let index = lines.indexOf(general.lines[0]!);
-  while (lines[index - 1]?.text.startsWith("#")) index--;
+  const start = moveOutsideBlocks(lines, index, "before");
+  // Options at the start of a marked block belong to the preceding `Host` line and must stay with it.
+  const firstOption = lines
+    .slice(start)
+    .map(({ text }) => parseOption(text))
+    .find(Boolean);
+  if (startsBlock(firstOption)) index = start;
+  while (
+    lines[index - 1]?.text.startsWith("#") &&
+    moveOutsideBlocks(lines, index - 1, "before") === index - 1
+  )
+    index--;
   return index;
 }

@@ -1,7 +1,6 @@
 import {
   EditError,
   type FilePart,
-  type InsertPositionSettings,
   insertionIndex,
   joinLines,
   spliceLines,
@@ -81,7 +80,7 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
     if (range !== undefined)
       return joinLines(spliceLines(lines, range[0] + 1, range[1] - range[0] - 1, body));
     const [begin, end] = formatMarkers(desired);
-    return joinLines(spliceLines(lines, findInsertionIndex(lines, desired), 0, [begin, ...body, end]));
+    return joinLines(spliceLines(lines, insertionIndex(lines, desired), 0, [begin, ...body, end]));
   },
   unset(file, block) {
     const lines = splitLines(file);
@@ -89,22 +88,3 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
     return joinLines(lines.toSpliced(begin, end - begin + 1));
   },
 };
-
-/**
- * Returns the line index at which to insert a new block of text. If `insert_before` or `insert_after` points inside
- * another managed block, the index is moved outside it. Otherwise that block's step would delete the inserted lines.
- */
-function findInsertionIndex(
-  lines: readonly TextLine[],
-  desired: BlockMarkerSettings & InsertPositionSettings,
-): number {
-  const index = insertionIndex(lines, desired);
-  const [isBegin, isEnd] = formatMarkers({ ...desired, name: "\0" }).map((marker) => {
-    const [prefix = "", ...rest] = marker.trim().split("\0");
-    return ({ text }: TextLine) => text.trim().startsWith(prefix) && text.trim().endsWith(rest.at(-1) ?? "");
-  });
-  const before = lines.slice(0, index);
-  const begin = before.findLastIndex(isBegin!);
-  if (begin <= before.findLastIndex(isEnd!)) return index;
-  return typeof desired.insert_before === "string" ? begin : index + lines.slice(index).findIndex(isEnd!) + 1;
-}

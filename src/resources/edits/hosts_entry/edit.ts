@@ -7,6 +7,7 @@ import {
   canonicalIPv6,
   type FilePart,
   joinLines,
+  moveOutsideBlocks,
   newLine,
   spliceLines,
   splitLines,
@@ -129,7 +130,7 @@ export const hostsPart: FilePart<HostName, HostsEntryValues> = {
       )
       .map((address) => formatEntry({ address, names, comment: "" }));
     const index = entries[0] === undefined ? edited.length : lines.indexOf(entries[0].line);
-    return joinLines(spliceLines(edited, index, 0, added));
+    return joinLines(spliceLines(edited, moveOutsideBlocks(edited, index, "before"), 0, added));
   },
   unset(content, host) {
     const lines = splitLines(content);

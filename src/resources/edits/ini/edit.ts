@@ -1,4 +1,12 @@
-import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from "../../framework/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import {
+  type FilePart,
+  joinLines,
+  keepOutsideBlocks,
+  spliceLines,
+  splitLines,
+  type TextLine,
+} from "../../framework/index.ts";
 import {
   type IniDialect,
   type IniEntry,
@@ -74,7 +82,13 @@ export const iniPart: FilePart<IniKey, IniValues> = {
     const indent = model?.indent.replace("\ufeff", "") ?? "";
     const added = values.map((value) => `${indent}${desired.key}${separator}${value}`.trimEnd());
     const index = disabled?.end ?? section?.entries.at(-1)?.end ?? section?.start;
-    if (index !== undefined) return joinLines(spliceLines(lines, index, 0, added));
+    if (index !== undefined)
+      return keepOutsideBlocks(content, joinLines(spliceLines(lines, index, 0, added)), (moved) =>
+        isDeepStrictEqual(
+          findKey(moved, desired).entries.map(({ value }) => value),
+          values,
+        ),
+      );
     const gap = lines.at(-1)?.text.trim() ? [""] : [];
     return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${desired.section}]`, ...added]));
   },

@@ -10,6 +10,7 @@ import {
   EditError,
   type FilePart,
   isPlainObject,
+  keepOutsideBlocks,
   normalizeLineEndings,
   type Plain,
   tryEdit,
@@ -118,13 +119,23 @@ function setValue(parse: DocumentParser, text: string, key: DocumentKeyPath, val
   const depth = key.findIndex((_, i) => getValueAt(document.value, key.slice(0, i + 1)) === undefined);
   const [parentKey, rest] = [key.slice(0, depth), key.slice(depth)];
   const parent = getValueAt(document.value, parentKey);
-  if (isPlainObject(parent)) return document.insert(parentKey, rest, value);
-  if (parent === null && depth > 0) return document.replace(parentKey, nestValue(rest, value));
+  if (isPlainObject(parent)) return avoidBlocks(parse, text, document.insert(parentKey, rest, value));
+  if (parent === null && depth > 0)
+    return avoidBlocks(parse, text, document.replace(parentKey, nestValue(rest, value)));
   const found = Array.isArray(parent) ? "the list has no such element" : "its parent is a scalar value";
   throw new EditError(
     `cannot be edited at key[${depth}] because ${found}. Correct "key", or set the parent value as a whole`,
   );
 }
+
+/** Moves a new key out of a marked block, provided that the document's data stays the same. */
+const avoidBlocks = (parse: DocumentParser, text: string, edited: string): string =>
+  keepOutsideBlocks(Buffer.from(text), Buffer.from(edited), (moved) =>
+    isDeepStrictEqual(
+      tryEdit(() => parse(moved.toString()).value),
+      parse(edited).value,
+    ),
+  ).toString();
 
 function removeValue(parse: DocumentParser, text: string, key: DocumentKeyPath): string {
   const document = parse(text);

@@ -1,6 +1,7 @@
 /** @module Helpers for system configuration files in which a step manages either one line or the whole content. */
 import type { Occupies } from "../../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
+import { moveOutsideBlocks } from "../text/marked-blocks.ts";
 import { getFileText, type TextFile } from "../text/text-file.ts";
 import type { FileWriteOptions } from "../text/write.ts";
 
@@ -38,7 +39,7 @@ export function withEntry(
   if (first >= 0)
     return joinLines(replaceLine(all, first, line).filter(({ text }, i) => i === first || !isEntry(text)));
   const later = all.findIndex(({ text }) => comesLater(text));
-  return joinLines(insertLine(all, later < 0 ? all.length : later, line));
+  return joinLines(insertLine(all, later < 0 ? all.length : moveOutsideBlocks(all, later, "before"), line));
 }
 
 const assignment = (name: string): RegExp => new RegExp(`^\\s*(?:export\\s+)?${name}=["']?([^"'\\s#]*)`);

@@ -4,6 +4,7 @@ import { at } from "../../../values/path.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { compileRegexp } from "../regexp.ts";
 import type { TextLine } from "./lines.ts";
+import { moveOutsideBlocks } from "./marked-blocks.ts";
 
 /** The settings that control where new lines are inserted. An unknown value is treated as unset. */
 export type InsertPositionSettings = {
@@ -24,7 +25,8 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertP
 
 /**
  * Returns the index at which to insert a new line. Falls back to the end of the file if `insert_before` or
- * `insert_after` does not match any line.
+ * `insert_after` does not match any line. If the matching line belongs to a marked block, the index is next to the
+ * block.
  */
 export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositionSettings): number {
   const { insert_before: before, insert_after: after } = anchors;
@@ -32,12 +34,12 @@ export function insertionIndex(lines: readonly TextLine[], anchors: InsertPositi
     if (before === "BOF") return 0;
     const regexp = compileRegexp(before);
     const index = lines.findIndex(({ text }) => regexp.test(text));
-    return index < 0 ? lines.length : index;
+    return index < 0 ? lines.length : moveOutsideBlocks(lines, index, "before");
   }
   if (typeof after === "string" && after !== "EOF") {
     const regexp = compileRegexp(after);
     const index = lines.findLastIndex(({ text }) => regexp.test(text));
-    return index < 0 ? lines.length : index + 1;
+    return index < 0 ? lines.length : moveOutsideBlocks(lines, index + 1, "after");
   }
   return lines.length;
 }
