@@ -7,33 +7,20 @@ import {
   splitLines,
   type TextLine,
 } from "../../framework/index.ts";
-import {
-  type IniDialect,
-  type IniEntry,
-  type IniKeyValueLine,
-  parseIni,
-  parseSectionHeader,
-} from "./syntax.ts";
+import { getDialect, getScopeResolver, type IniDialectSettings } from "./dialect.ts";
+import { type IniEntry, type IniKeyValueLine, parseIni, parseSectionHeader } from "./syntax.ts";
 
 /**
  * The settings that identify a key in an INI file. The booleans can be null, because this type is also used before
  * defaults are applied, when checking whether two steps conflict.
  */
-type IniKey = {
+type IniKey = IniDialectSettings & {
   readonly section: string | null;
   readonly key: string;
-  readonly separator: string | null;
-  readonly inline_comments: boolean | null;
   readonly ignore_case: boolean | null;
 };
 
 type IniValues = { readonly value: string | null; readonly values: readonly string[] | null };
-
-function getDialect(settings: IniKey): IniDialect {
-  const separator = settings.separator || "=";
-  const delimiter = separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
-  return { delimiter, inlineComments: settings.inline_comments === true };
-}
 
 /**
  * Parses an INI file and finds the section and the entries for a key. Sections with the same name are treated as one
@@ -45,12 +32,16 @@ function findKey(content: Buffer, settings: IniKey) {
   const fold = (name: unknown) =>
     settings.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
   const sections = all.filter(({ name }) => fold(name) === fold(settings.section));
+  const getScope = getScopeResolver(settings, all[1]?.name);
+  const scope = all.filter(({ name }) => fold(getScope(name)) === fold(getScope(settings.section)));
   const isKey = ({ key }: IniEntry) => fold(key) === fold(settings.key);
   return {
     lines,
     section: sections.at(-1),
-    entries: sections.flatMap(({ entries }) => entries.filter(isKey)),
-    disabled: sections.flatMap(({ disabled }) => disabled.filter(isKey)).at(-1),
+    entries: scope.flatMap(({ entries }) => entries.filter(isKey)),
+    disabled: (settings.section === null ? scope : sections)
+      .flatMap(({ disabled }) => disabled.filter(isKey))
+      .at(-1),
     /** An existing entry whose indentation and spacing are copied to new entries. */
     model: [...all, ...sections].flatMap(({ entries }) => entries).findLast(({ value }) => value !== ""),
   };
@@ -79,7 +70,13 @@ export const iniPart: FilePart<IniKey, IniValues> = {
         spliceLines(removeEntries(lines, others), first.start, first.end - first.start, written),
       );
     }
-    const indent = model?.indent.replace("\ufeff", "") ?? "";
+    // A line that is indented deeper than the key above it could be read as part of that key's value.
+    const indent = (section?.entries ?? [])
+      .reduce(
+        (least, entry) => (entry.indent.length < least.length ? entry.indent : least),
+        model?.indent ?? "",
+      )
+      .replace("\ufeff", "");
     const added = values.map((value) => `${indent}${desired.key}${separator}${value}`.trimEnd());
     const index = disabled?.end ?? section?.entries.at(-1)?.end ?? section?.start;
     if (index !== undefined)

@@ -72,6 +72,37 @@ test.each([
   ],
 ])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
+// The expected results were checked with Python's configparser.
+test.each([
+  ["/f", "a = one[name=x]\n  mail-whois[name=x, dest=root]\n"],
+  ["/f", "a = one\n    k=2\n"],
+  ["/f", "a =\n  k = 1\n  b = 2\n"],
+  ["/f", "a = A=1,\n  k=2\n"],
+  ["/f", "a = one\n  two\n# c\n\n  k=2\n"],
+  ["/etc/fail2ban/jail.local", "a = one\n k = 2\n"],
+  ["/etc/fail2ban/jail.local", "a = one\n# k = 0\n  [two]\n"],
+])("treats the indented lines in %s as one value: %j", (path, entry) => {
+  expect(edit(`[s]\n${entry}`, { path, separator: " = " })).toBe(`[s]\n${entry}k = v\n`);
+  expect(edit(`[s]\n${entry}\n# z\nz = 1\n`, { path, key: "a" })).toBe("[s]\na = v\n\n# z\nz = 1\n");
+});
+
+test("does not join indented keys in a Samba file", () =>
+  expect(edit("[s]\nk =\n    a = 1\n", { path: "/etc/samba/smb.conf" })).toBe("[s]\nk = v\n    a = 1\n"));
+
+test("does not indent a new key deeper than the other keys", () =>
+  expect(edit("[s]\na = 1\n b = 2\n")).toBe("[s]\na = 1\n b = 2\nk = v\n"));
+
+test.each([
+  ["/f", null, "[PHP]\nk = 1\n", "[PHP]\nk = v\n"],
+  ["/f", null, "[PHP]\n[Date]\n;k = 1\n", "[PHP]\n[Date]\n;k = 1\nk = v\n"],
+  ["/f", "PHP", "[PHP]\n[Date]\nk = 1\n", "[PHP]\n[Date]\nk = v\n"],
+  ["/f", null, "[PHP]\nk = 1\n[PATH=/a]\nk = 2\n", "[PHP]\nk = v\n[PATH=/a]\nk = 2\n"],
+  ["/etc/php/8.2/cli/conf.d/a.ini", null, "[opcache]\nk = 1\n", "[opcache]\nk = v\n"],
+  ["/etc/php/8.2/fpm/pool.d/a.conf", "a", "[a]\n[b]\nk = 1\n", "[a]\nk = v\n[b]\nk = 1\n"],
+])("sets the key that PHP uses in %s with the section %s: %j", (path, section, before, after) =>
+  expect(edit(before, { path, section })).toBe(after),
+);
+
 test("refuses a value that would be parsed as a comment", () =>
   expect(edit("", { value: "a #b", inline_comments: true })).toContain(
     "would not contain the configured value",

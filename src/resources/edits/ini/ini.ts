@@ -33,7 +33,7 @@ const file = filePartHooks(iniPart);
 export const iniKind = defineStep({
   name: "ini",
   description:
-    "Manages a single key in an INI file or a similar key-value file. Comments, ordering and spacing are preserved. A new key is inserted below its commented-out default if the file has one, and otherwise at the end of its section. The import ID is `PATH:[SECTION]KEY` or `PATH:KEY`.",
+    "Manages a single key in an INI file or a similar key-value file. Comments, ordering and spacing are preserved. A new key is inserted below its commented-out default if the file has one, and otherwise at the end of its section. Indented lines continue a value in the files of fail2ban, Supervisor and other known Python programs. In files of unknown programs, an indented line that looks like an assignment continues a value only if the layout shows it, for example by alignment or a trailing comma. The import ID is `PATH:[SECTION]KEY` or `PATH:KEY`.",
   example: `step "journal_size" {
   ini {
     path    = "/etc/systemd/journald.conf"

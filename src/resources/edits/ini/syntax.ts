@@ -3,12 +3,7 @@
  * supports the syntax that PHP, MySQL, Samba, Git, systemd and Python's `configparser` have in common.
  */
 import type { TextLine } from "../../framework/index.ts";
-
-export interface IniDialect {
-  /** The character that separates a key from its value. A space means any whitespace. */
-  readonly delimiter: "=" | ":" | " ";
-  readonly inlineComments: boolean;
-}
+import type { IniDialect } from "./dialect.ts";
 
 /** A parsed key-value line. Concatenating `indent`, `key`, `separator`, `value` and `trailer` reproduces the line. */
 export interface IniKeyValueLine {
@@ -58,24 +53,66 @@ export function parseIni(lines: readonly TextLine[], dialect: IniDialect): reado
       if (assignment.separator !== "") disabled.push({ ...assignment, start, end });
     } else if (text.trim() !== "") {
       const first = parseAssignment(text, dialect);
-      while (end < lines.length && isContinuationLine(first, lines[end - 1]!.text, lines[end]!.text)) end++;
-      const more = lines.slice(start + 1, end).map((line) => line.text.trim());
+      end = findEntryEnd(lines, start, first, dialect);
+      const more = lines
+        .slice(start + 1, end)
+        .map((line) => line.text.trim())
+        .filter((line) => !/^[#;]/.test(line));
       entries.push({ ...first, value: [first.value, ...more].join("\n"), start, end });
     }
   }
   return sections;
 }
 
+const isCommentOrBlank = (line: string): boolean => /^\s*(?:[#;]|$)/.test(line);
+
 /**
- * Checks whether an INI line continues the value on the previous line. systemd and Samba mark this with a trailing
- * backslash, and Python's `configparser` uses deeper indentation.
+ * Returns the index of the line after an entry. systemd and Samba continue a value with a trailing backslash. Python's
+ * `configparser` uses deeper indentation, and allows comments and blank lines within the value.
  */
-function isContinuationLine({ indent, separator }: IniKeyValueLine, previous: string, line: string): boolean {
-  if (parseSectionHeader(line) !== undefined) return false;
-  const isDeeper = line.search(/\S/) > indent.length;
-  const isStatement = /^(?:[#;]|[\w. :*[\]\t-]+(?:=(?!=)|: ))/.test(line.trim());
-  if (previous.endsWith("\\")) return isDeeper || !isStatement;
-  return isDeeper && !isStatement && separator.trim() !== "";
+function findEntryEnd(
+  lines: readonly TextLine[],
+  start: number,
+  first: IniKeyValueLine,
+  dialect: IniDialect,
+): number {
+  let end = start + 1;
+  for (let next = end; next < lines.length; next++) {
+    const [previous, line] = [lines[end - 1]!.text, lines[next]!.text];
+    const isDeeper = line.search(/\S/) > first.indent.length;
+    const canContinue = isDeeper && first.separator.trim() !== "";
+    if (dialect.indentContinues !== true && parseSectionHeader(line) !== undefined) break;
+    if (next === end && previous.endsWith("\\")) {
+      if (!isDeeper && (isStatement(line) || parseSectionHeader(line) !== undefined)) break;
+    } else if (isCommentOrBlank(line)) continue;
+    else if (!canContinue) break;
+    else if (next > end || isStatement(line)) {
+      const previousPart = end > start + 1 ? previous : undefined;
+      if (!(dialect.indentContinues ?? resemblesContinuation(first, previousPart, line))) break;
+    }
+    end = next + 1;
+  }
+  return end;
+}
+
+const isStatement = (line: string): boolean => /^(?:[#;]|[\w. :*[\]\t-]+(?:=(?!=)|: ))/.test(line.trim());
+
+/**
+ * Decides from the layout whether an indented line belongs to the value above it or is a key with irregular
+ * indentation. It is used if the program that reads the file is not known.
+ *
+ * @param previousPart the preceding continuation line, if there is one
+ */
+function resemblesContinuation(
+  first: IniKeyValueLine,
+  previousPart: string | undefined,
+  line: string,
+): boolean {
+  const column = line.search(/\S/);
+  if (previousPart !== undefined) return column >= previousPart.search(/\S/);
+  const isAligned = column === (first.indent + first.key + first.separator).length;
+  const startsOptionList = /^[^=[]*\[[^\]=]*=/.test(line);
+  return first.value === "" || first.value.endsWith(",") || isAligned || startsOptionList;
 }
 
 function parseAssignment(line: string, { delimiter, inlineComments }: IniDialect): IniKeyValueLine {
