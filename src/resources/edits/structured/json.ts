@@ -27,9 +27,21 @@ export const parseJson: DocumentParser = (source) => {
    * should stay that way.
    */
   const getIndentUnit = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
+  /** Removes the first occurrence of a duplicated key, which some programs would use instead of the last one. */
+  const removeDuplicate = (key: DocumentKeyPath): string | undefined => {
+    const parent = nodeAt(key.slice(0, -1));
+    if (parent.type !== "Object") return undefined;
+    const names = parent.members.map(getMemberName);
+    const first = names.indexOf(key.at(-1)!);
+    return first === names.lastIndexOf(key.at(-1)!)
+      ? undefined
+      : removeMember(text, getBracedSpan(parent), first);
+  };
   return {
     value: toPlain(root, text),
     replace(key, value) {
+      const shorter = removeDuplicate(key);
+      if (shorter !== undefined) return parseJson(shorter).replace(key, value);
       const span = getSpan(nodeAt(key));
       return splice(
         text,
@@ -56,6 +68,8 @@ export const parseJson: DocumentParser = (source) => {
       );
     },
     remove(key) {
+      const shorter = removeDuplicate(key);
+      if (shorter !== undefined) return parseJson(shorter).remove(key);
       const object = nodeAt(key.slice(0, -1)) as ObjectNode;
       return removeMember(
         text,
