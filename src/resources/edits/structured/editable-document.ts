@@ -29,9 +29,10 @@ export interface EditableDocument {
 /**
  * A function that parses JSON, YAML or TOML text into an editable document.
  *
+ * @param document the zero-based index of the document in a YAML file. Without it, the file must have one document.
  * @throws EditError if the text has a syntax error
  */
-export type DocumentParser = (text: string) => EditableDocument;
+export type DocumentParser = (text: string, document?: number) => EditableDocument;
 
 /** A range of text, given as offsets in UTF-16 code units. `end` is exclusive. */
 export interface TextSpan {

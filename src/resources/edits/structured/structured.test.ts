@@ -27,6 +27,8 @@ const json: readonly EditCase[] = [
   ['\ufeff{\r\n  "a": 1,\r\n}\r\n', "b", 2, '\ufeff{\r\n  "a": 1,\r\n  "b": 2,\r\n}\r\n'],
   ['{\n  "a": 1, // c, d\n  "b": 2\n}', "b", undefined, '{\n  "a": 1 // c, d\n}'],
   ['{"a": 1, "b": 2}', "a", undefined, '{"b": 2}'],
+  ['{"a": 1, "b": 2, "a": 3}', "a", undefined, '{"b": 2}'],
+  ['{"a": 1, "b": 2, "a": 3}', "a", 4, '{"b": 2, "a": 4}'],
   ['{"a":1}', "__proto__/b", 1, '{"a":1, "__proto__": {"b": 1}}'],
   [
     '{\n"secret" 1}',
@@ -38,6 +40,14 @@ const json: readonly EditCase[] = [
   ['{"a":[1,2]}', "a/0", undefined, /set the whole list/],
   [`${"[".repeat(200)}${"]".repeat(200)}`, "0", 1, /levels deep/],
 ];
+
+/** Returns a YAML document in which each anchor uses the previous one 12 times. */
+const nestAliases = (levels: number, wrap: (aliases: string) => string): string =>
+  Array.from({ length: levels }, (_, i) => `a${i + 1}: &a${i + 1} ${wrap(`*a${i}, `.repeat(12))}\n`).reduce(
+    (text, line) => text + line,
+    "a0: &a0 {x: 1}\n",
+  );
+const compose = nestAliases(3, (aliases) => `[${aliases}]`);
 
 const yaml: readonly EditCase[] = [
   ["# c\na:    1   # d\nb: 'x'\nm: 0755\n", "a", "no", "# c\na:    \"no\"   # d\nb: 'x'\nm: 0755\n"],
@@ -58,6 +68,23 @@ const yaml: readonly EditCase[] = [
   ["a: &d\n  x: 1\nb:\n  <<: *d\n", "b/x", 2, "a: &d\n  x: 1\nb:\n  <<: *d\n  x: 2\n"],
   ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /would also change other keys/],
   ["a: &d\n  x: 1\nb: *d\n", "b/x", 2, /through a YAML alias/],
+  ["a: !secret x # c\n", "a", "plain", "a: plain # c\n"],
+  ["a: !secret x\n", "a", "x", "a: x\n"],
+  ["a: !!str 5\n", "a", 6, "a: 6\n"],
+  ["a: !t &n x\nb: &m !t y\n", "a", 1, "a: &n 1\nb: &m !t y\n"],
+  ["a: &m !t y\n", "a", 1, "a: &m 1\n"],
+  ["a: [!t x, !t y]\n", "a/1", 1, "a: [!t x, 1]\n"],
+  ["a:\n- !t\n  b: 1\n", "a/0", 1, "a:\n- 1\n"],
+  ["a: {b: !t x}\n", "a/b", 1, "a: {b: 1}\n"],
+  ["a: !Join [x, y]\n", "a", "z", "a: z\n"],
+  ["a: !vault |\n  x\nb: 1\n", "a", "z", "a: z\nb: 1\n"],
+  ["a: !reset\nb: 1\n", "a", "z", "a: z\nb: 1\n"],
+  ["a: !t\n  b: 1\n", "a/b", 2, "a: !t\n  b: 2\n"],
+  ["a: 1\n", "a", [1e-7, 1.5e-7], "a:\n  - 1.0e-7\n  - 1.5e-7\n"],
+  [compose, "z", 1, `${compose}z: 1\n`],
+  [nestAliases(12, (aliases) => `[${aliases}]`), "z", 1, /too large/],
+  [nestAliases(12, (aliases) => `{<<: [${aliases}]}`), "z", 1, /too large/],
+  ["a: *d\n", "b", 1, /undefined/],
   ["a: &d [*d]\n", "b", 1, /circular/],
   ["a: 1\n---\na: 2\n", "a", 3, /multiple YAML documents/],
 ];

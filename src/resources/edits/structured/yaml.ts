@@ -2,7 +2,7 @@
  * @module Parses YAML 1.2 with merge keys. Strings such as `"no"` and `"0755"` are written with quotes, so that YAML
  * 1.1 parsers read the same values.
  */
-import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
+import type { Pair, ParsedNode, ScalarTag, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
 import {
   appendLines,
@@ -15,55 +15,35 @@ import {
   nestValue,
   removeLines,
   splice,
-  syntaxError,
   type TextSpan,
-  toPlainNumber,
 } from "./editable-document.ts";
 import { addMember, type InlineObjectSpan, removeMember } from "./inline-objects.ts";
-
-/** Loads the YAML library lazily to avoid slowing down runs that do not edit YAML files. */
-const loadYaml = (): typeof import("yaml") => require("yaml");
+import { loadYaml, readYamlDocument } from "./yaml-document.ts";
 
 type YamlMappingPair = Pair<ParsedNode, ParsedNode | null>;
 
-export const parseYaml: DocumentParser = (text) => {
-  const { root, value } = parseSyntaxTree(text);
+export const parseYaml: DocumentParser = (text, index) => {
+  const { root, value, end } = readYamlDocument(text, index);
   const nodeAt = (key: DocumentKeyPath) => key.reduce(getChild, root);
   return {
     value: value ?? {},
     replace(key, wanted) {
       const parent = nodeAt(key.slice(0, -1));
-      if (isList(parent)) return splice(text, getSpan(text, nodeAt(key)!), printFlow(wanted));
+      if (isList(parent)) return replaceNode(text, nodeAt(key)!, printFlow(wanted));
       return setMember(text, asMap(parent), key.at(-1)!, wanted);
     },
-    insert: (parent, rest, wanted) =>
-      value === null
-        ? appendLines(text, printBlock(nestValue(rest, wanted)))
-        : setMember(text, asMap(nodeAt(parent)), rest[0]!, nestValue(rest.slice(1), wanted)),
+    insert(parent, rest, wanted) {
+      if (end === undefined)
+        throw new EditError(
+          `has no YAML document with the index ${index}. The first document has the index 0`,
+        );
+      return value === null
+        ? appendLines(text.slice(0, end), printBlock(nestValue(rest, wanted))) + text.slice(end)
+        : setMember(text, asMap(nodeAt(parent)), rest[0]!, nestValue(rest.slice(1), wanted));
+    },
     remove: (key) => unsetMember(text, asMap(nodeAt(key.slice(0, -1))), key),
   };
 };
-
-function parseSyntaxTree(text: string): { readonly root: ParsedNode | null; readonly value: Plain } {
-  const document = loadYaml().parseDocument(text, { intAsBigInt: true, merge: true });
-  const [error] = document.errors;
-  if (error?.code === "MULTIPLE_DOCS")
-    throw new EditError("contains multiple YAML documents. Manage the file with a file step instead");
-  if (error !== undefined) throw syntaxError("YAML", error.linePos?.[0].line);
-  try {
-    return { root: document.contents, value: toPlain(document.toJS({ mapAsMap: true })) };
-  } catch {
-    throw new EditError("contains undefined, circular or too many YAML aliases. Fix the aliases first");
-  }
-}
-
-function toPlain(data: unknown): Plain {
-  if (data instanceof Map)
-    return Object.fromEntries([...data].map(([name, item]) => [String(name), toPlain(item)]));
-  if (Array.isArray(data)) return data.map(toPlain);
-  if (typeof data === "number" || typeof data === "bigint") return toPlainNumber(data);
-  return data === null || typeof data === "boolean" ? data : String(data);
-}
 
 const aliasError = () =>
   new EditError(
@@ -103,6 +83,17 @@ function getSpan(text: string, node: ParsedNode | YamlMappingPair): TextSpan {
   return { start, end: last };
 }
 
+/** Replaces a node and drops its tag, which would change the meaning of the new value. An anchor is kept. */
+function replaceNode(text: string, node: ParsedNode, written: string): string {
+  const { start, end } = getSpan(text, node);
+  const before = text.slice(0, start);
+  const untagged =
+    node.tag === undefined
+      ? before
+      : before.replace(/!(?:<\S*>|[^\s,[\]{}]*)(?:\s+|$)((?:&\S+\s*|#.*\n\s*)*)$/, "$1");
+  return untagged + written + text.slice(end);
+}
+
 const getBracedSpan = (text: string, map: YAMLMap.Parsed): InlineObjectSpan => ({
   ...getSpan(text, map),
   members: map.items.map((member) => getSpan(text, member)),
@@ -117,9 +108,9 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
   const old = member?.value ? getSpan(text, member.value) : undefined;
   const block = printBlock({ [name]: value });
   if (old !== undefined && old.end > old.start) {
-    if (map.flow || /[[{]/.test(text[old.start]!)) return splice(text, old, printFlow(value));
+    if (map.flow || /[[{]/.test(text[old.start]!)) return replaceNode(text, member!.value!, printFlow(value));
     const isOneLine = lineEnd(text, member!.key.range[0]) >= old.end && !block.includes("\n");
-    if (isOneLine) return splice(text, old, printBlock(value));
+    if (isOneLine) return replaceNode(text, member!.value!, printBlock(value));
   }
   const indent = " ".repeat(map.range[0] - lineStart(text, map.range[0]));
   // Replace the `{}` placeholder that was written when the mapping's last key was removed.
@@ -190,8 +181,21 @@ const escapeSpecialCharacters = (text: string): string =>
 const needsQuotes = (text: string): boolean =>
   text.includes("\n") || text === "=" || escapeSpecialCharacters(text) !== text;
 
+/** Writes `1e-7` as `1.0e-7`, because YAML 1.1 reads a number without a decimal point as a string. */
+const exponentTag: ScalarTag = {
+  tag: "tag:yaml.org,2002:float",
+  default: true,
+  test: /^-?\d\.0e-\d+$/,
+  identify: (value) => typeof value === "number" && /^-?\de-/.test(String(value)),
+  resolve: Number,
+  stringify: ({ value }) => String(value).replace("e", ".0e"),
+};
+
 function print(value: Plain, collectionStyle: "block" | "flow"): string {
-  const document = new (loadYaml().Document)(value, style);
+  const document = new (loadYaml().Document)(value, {
+    ...style,
+    customTags: (tags) => [exponentTag, ...tags],
+  });
   loadYaml().visit(document, {
     Scalar(_, scalar) {
       if (needsQuotes(String(scalar.value))) scalar.type = "QUOTE_DOUBLE";
