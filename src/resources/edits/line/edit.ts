@@ -58,17 +58,22 @@ function searchLines(lines: readonly TextLine[], settings: LineEditSettings): Li
 }
 
 /**
- * Returns the indexes of the lines to replace. If `regexp` does not match the new line, these are all matching lines,
- * because each later apply would otherwise replace one more.
+ * Returns the new text of each line to replace, by index. If `regexp` does not match the new line, the preceding match
+ * is replaced too, because each later apply would otherwise replace one more.
  */
-function listReplacedIndexes(
+function listReplacements(
   lines: readonly TextLine[],
   settings: LineEditSettings,
-  last: number,
-): readonly number[] {
-  const regexp = compileRegexp(String(settings.regexp));
-  if (settings.backrefs === true || regexp.test(String(settings.line))) return [last];
-  return lines.flatMap(({ text }, index) => (regexp.test(text) ? [index] : []));
+): ReadonlyMap<number, string> {
+  const [line, regexp] = [String(settings.line), compileRegexp(String(settings.regexp))];
+  const replacements = new Map<number, string>();
+  for (const [index, { text }] of [...lines.entries()].reverse()) {
+    if (!regexp.test(text)) continue;
+    const wanted = settings.backrefs === true ? expandBackreferences(line, regexp, text) : line;
+    if (wanted !== text) replacements.set(index, wanted);
+    if (regexp.test(wanted)) break;
+  }
+  return replacements;
 }
 
 /** Checks whether applying the line settings would change the file. */
@@ -104,8 +109,8 @@ export function withLine(content: Buffer, settings: LineEditSettings, before: st
   if (found.state === "up_to_date") return content;
   if (found.state === "other")
     return joinLines(
-      listReplacedIndexes(lines, settings, found.index).reduce(
-        (edited, index) => replaceLine(edited, index, found.wanted),
+      [...listReplacements(lines, settings)].reduce(
+        (edited, [index, wanted]) => replaceLine(edited, index, wanted),
         lines,
       ),
     );
@@ -132,7 +137,9 @@ export function predictEditEffects(
   const found = searchLines(lines, settings);
   if (found.state === "other")
     return {
-      removedLines: listReplacedIndexes(lines, settings, found.index).map((index) => lines[index]!.text),
+      removedLines: [...listReplacements(lines, settings).keys()]
+        .reverse()
+        .map((index) => lines[index]!.text),
     };
   if (found.state === "up_to_date") return { removedLines: [] };
   const unmatchedAnchor = findUnmatchedAnchor(lines, settings);

@@ -10,11 +10,13 @@ import { createHash } from "node:crypto";
 import {
   at,
   type CheckRequest,
+  checkWrite,
   createsFile,
   type DeleteRequest,
   type Diagnostic,
   defineStep,
   defineTextFileQuery,
+  EditError,
   editBatch,
   errorDiagnostic,
   importByRegexp,
@@ -23,6 +25,7 @@ import {
   type PartialValues,
   type Planned,
   type ReadRequest,
+  refuseEdit,
   refuseUnreadableFile,
   type Stored,
   type TextFile,
@@ -135,7 +138,9 @@ function checkPlan({
   if (content !== undefined && file !== undefined) {
     // If any setting is unknown until apply, assume that the step will change the file.
     const isKnown = known !== undefined;
-    if (isKnown && writeLine(planned, facts).every((operation) => operation.do !== "put")) return [];
+    const operations = isKnown ? writeLine(planned, facts) : undefined;
+    if (operations?.every((operation) => operation.do !== "put"))
+      return checkWrite(planned, facts, operations);
     return checkEdit(planned, content, file, isKnown, prior?.line);
   }
   if (planned.state === "absent" || planned.create === true) return [];
@@ -160,7 +165,12 @@ function writeLine(
     return [{ do: "refuse", ...describeMissingFile(desired.path) }];
   // Without `regexp`, find the line to replace by searching for the text that the last apply wrote.
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
-  return writeText(facts, withLine(content ?? Buffer.alloc(0), desired, previous), toWriteOptions(desired));
+  const edited = withLine(content ?? Buffer.alloc(0), desired, previous);
+  if (findLine(edited, desired).state === "up_to_date")
+    return writeText(facts, edited, toWriteOptions(desired));
+  const reason =
+    'would change again on every run because "regexp" also matches the result of the replacement. Use a more specific pattern, for example by anchoring it with ^ and $';
+  return [refuseEdit(desired.path, new EditError(reason))];
 }
 
 /**
