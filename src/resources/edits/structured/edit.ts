@@ -17,22 +17,41 @@ import {
 } from "../../framework/index.ts";
 import { type DocumentKeyPath, type DocumentParser, nestValue } from "./editable-document.ts";
 
+/** The settings that locate a value. Only YAML has `document`. */
+type ValueLocation = { readonly key: DocumentKeyPath; readonly document?: number | null };
+
+const documentParsers = new Map<DocumentParser, Map<number, DocumentParser>>();
+
+/** Returns a parser for one document of a file. It is reused, because the parse cache compares parsers by identity. */
+function selectDocument(parse: DocumentParser, document: ValueLocation["document"]): DocumentParser {
+  if (typeof document !== "number") return parse;
+  const parsers = documentParsers.get(parse) ?? new Map<number, DocumentParser>();
+  if (!parsers.has(document)) parsers.set(document, (text) => parse(text, document));
+  documentParsers.set(parse, parsers);
+  return parsers.get(document)!;
+}
+
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
 export const createValuePart = (
-  parse: DocumentParser,
-): FilePart<{ readonly key: DocumentKeyPath }, { readonly value: Plain }> => ({
-  locatedBy: ["key"],
+  parseFile: DocumentParser,
+): FilePart<ValueLocation, { readonly value: Plain }> => ({
+  locatedBy: ["key", "document"],
   holds: ["value"],
-  find(content, { key }) {
-    const value = getValueAt(getCachedData(parse, content), key);
+  find(content, { key, document }) {
+    const value = getValueAt(getCachedData(selectDocument(parseFile, document), content), key);
     return value === undefined ? undefined : { value };
   },
-  set: (content, { key, value }) =>
-    applyVerifiedEdit(parse, content, key, (text) => setValue(parse, text, key, value)),
-  unset: (content, { key }) =>
-    applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key)),
+  set(content, { key, value, document }) {
+    const parse = selectDocument(parseFile, document);
+    return applyVerifiedEdit(parse, content, key, (text) => setValue(parse, text, key, value));
+  },
+  unset(content, { key, document }) {
+    const parse = selectDocument(parseFile, document);
+    return applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key));
+  },
   isEmpty: (content) =>
-    hasOnlyEmptyObjects(getCachedData(parse, content)) && !/#|\/[/*]/.test(content.toString()),
+    tryEdit(() => hasOnlyEmptyObjects(getCachedData(parseFile, content))) === true &&
+    !/#|\/[/*]/.test(content.toString()),
 });
 
 /**

@@ -166,6 +166,25 @@ describe.each([
     }));
 });
 
+test.each([
+  ["a: 1\n---\na: 2\n", 0, "a: 3\n---\na: 2\n"],
+  ["a: 1\n---\nb: 2\n...\n---\nc: 1\n", 1, "a: 1\n---\nb: 2\na: 3\n...\n---\nc: 1\n"],
+  ["---\n---\n# c\n---\nb: 1\n", 1, "---\n---\n# c\na: 3\n---\nb: 1\n"],
+  ["---\n---\nb: 1\n", 0, "---\na: 3\n---\nb: 1\n"],
+  ["b: 1\n---", 1, "b: 1\n---\na: 3\n"],
+  ["", 0, "a: 3\n"],
+  ["b: 1\n", 1, expect.stringContaining("has no YAML document with the index 1")],
+])("edits %j in the YAML document %i", (before, document, after) =>
+  expect(createEditTester(yamlValueKind).edit(before, { key: ["a"], value: 3, document })).toEqual(after),
+);
+
+test("imports a value from the second YAML document", () =>
+  expect(createEditTester(yamlValueKind).imported("a: 1\n---\na: 2\n", "/f:[1]a")).toMatchObject({
+    key: ["a"],
+    document: 1,
+    value: 2,
+  }));
+
 test.each<[string, Plain, string]>([
   ["a known key", ["a", "b.c"], "a.b\\.c in /f"],
   ["a sensitive key", "(sensitive)", "(sensitive) in /f"],

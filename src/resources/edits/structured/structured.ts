@@ -21,14 +21,18 @@ import {
   defineStep,
   definiteValue,
   dynamic,
+  type FilePart,
   filePartHooks,
   type MaybeUnknown,
+  number,
   type Occupies,
   occupiesFilePart,
   onRemove,
+  type Plain,
   partPresence,
   splitImportId,
   stringList,
+  wholeNumber,
   writeSettings,
 } from "../../framework/index.ts";
 import { createValuePart } from "./edit.ts";
@@ -53,7 +57,7 @@ const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undef
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
-const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">) => ({
+const valueSettings = <N extends string>(occupies: Occupies<N>) => ({
   path: absolutePath(occupies),
   key: stringList({
     required: true,
@@ -70,7 +74,7 @@ const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">)
     observed: true,
     equivalent: isDeepStrictEqual,
     description:
-      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. An object replaces the existing object as a whole, which removes any other keys from it. This setting is required unless `state` is `absent`.',
+      'The value, which can be a string, number, boolean, list or object. The type matters, so `80` and `"80"` are different values. Integers are exact, and fractions are rounded to 64-bit floating-point numbers, which keep at least 15 significant digits. An object replaces the existing object as a whole, which removes any other keys from it. This setting is required unless `state` is `absent`.',
   }),
   state: partPresence(),
   ...createSettings,
@@ -78,12 +82,18 @@ const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">)
   on_remove: onRemove,
 });
 
+const describeKind = (format: string, notes: string): string =>
+  `Manages a single value in a ${format} file. The rest of the file, including comments, is preserved byte for byte. ${notes} The import ID is \`PATH:NAME.NAME\`. Write a dot inside a name as \`\\.\`.`;
+
 function defineValueKind(format: string, parse: DocumentParser, notes: string, example: string) {
-  const part = createValuePart(parse);
+  const part: FilePart<{ readonly key: readonly string[] }, { readonly value: Plain }> = {
+    ...createValuePart(parse),
+    locatedBy: ["key"],
+  };
   const file = filePartHooks(part);
   return defineStep({
     name: `${format.toLowerCase()}_value`,
-    description: `Manages a single value in a ${format} file. The rest of the file, including comments, is preserved byte for byte. ${notes} The import ID is \`PATH:NAME.NAME\`. Write a dot inside a name as \`\\.\`.`,
+    description: describeKind(format, notes),
     example,
     settings: valueSettings(occupiesFilePart(part)),
     validate: ({ config }) => checkPresence(config, ["value"]),
@@ -108,7 +118,7 @@ function defineValueKind(format: string, parse: DocumentParser, notes: string, e
 export const jsonValueKind = defineValueKind(
   "JSON",
   parseJson,
-  "Trailing commas are accepted.",
+  "Trailing commas are accepted. If a key is duplicated, its last value counts, and the other occurrences are removed when it is changed.",
   `step "log_size" {
   json_value {
     path   = "/etc/docker/daemon.json"
@@ -119,11 +129,19 @@ export const jsonValueKind = defineValueKind(
 }`,
 );
 
-export const yamlValueKind = defineValueKind(
-  "YAML",
-  parseYaml,
-  "The file must contain a single document. Conn3x refuses to edit a value that is shared with other keys through an alias. The file is parsed as YAML 1.2, so an existing unquoted `no` or `on` is a string.",
-  `step "keep_hostname" {
+const yamlPart = createValuePart(parseYaml);
+const yamlFile = filePartHooks(yamlPart);
+
+/** Formats the index of a YAML document. The first document has no prefix, because `document` is optional for it. */
+const formatDocument = (document: unknown): string => (document ? `[${document}]` : "");
+
+export const yamlValueKind = defineStep({
+  name: "yaml_value",
+  description: `${describeKind(
+    "YAML",
+    "Conn3x refuses to edit a value that is shared with other keys through an alias. The file is parsed as YAML 1.2, so an existing unquoted `no` or `on` is a string. A value that is replaced loses its tag, such as `!secret`.",
+  )} To import from a file with several documents, use \`PATH:[DOCUMENT]NAME.NAME\`.`,
+  example: `step "keep_hostname" {
   yaml_value {
     path   = "/etc/cloud/cloud.cfg"
     key    = ["preserve_hostname"]
@@ -131,7 +149,46 @@ export const yamlValueKind = defineValueKind(
     create = true
   }
 }`,
-);
+  settings: {
+    ...valueSettings(occupiesFilePart(yamlPart)),
+    document: number({
+      optional: true,
+      description:
+        "The zero-based index of the document to edit. It is required if the file contains several documents, which are separated by `---`. Conn3x does not add documents. Selecting another document forces replacement.",
+      check: wholeNumber(0),
+    }),
+  },
+  validate: ({ config }) => checkPresence(config, ["value"]),
+  ...yamlFile,
+  occupies: {
+    ...yamlFile.occupies,
+    id: {
+      from: ["path", "key", "document"],
+      format: ({ settings: { path, key, document } }) =>
+        `${path}:${formatDocument(document)}${formatKey(key)}`,
+    },
+  },
+  plan: {
+    ...yamlFile.plan,
+    modify({ diff }) {
+      // Adding `document = 0` after the file has gained a second document still selects the same value.
+      if (!diff.creating && (diff.prior("document") ?? 0) !== (diff.get("document") ?? 0))
+        diff.forceReplace("document");
+    },
+  },
+  import: {
+    format: "PATH:KEY or PATH:[DOCUMENT]KEY",
+    parse({ id }) {
+      const [path, name] = splitImportId(id);
+      const [, document, key = ""] = /^(?:\[(\d+)\])?(.*)$/s.exec(name)!;
+      return { path, key: parseKey(key), document: document === undefined ? undefined : Number(document) };
+    },
+  },
+  display: {
+    title: ({ settings: { path, key, document } }) =>
+      `${formatDocument(document)}${displayKey(key)} in ${path}`,
+  },
+});
 
 export const tomlValueKind = defineValueKind(
   "TOML",
