@@ -37,11 +37,15 @@ export function getDialect({ path = "", separator, inline_comments }: IniDialect
 
 /**
  * Returns a function that maps a section name to the scope of its keys. PHP ignores all headers except `[PATH=…]` and
- * `[HOST=…]`, so its other sections share one scope, in which the last assignment wins.
+ * `[HOST=…]`, so its other sections share one scope, in which the last assignment wins. Extensions are
+ * the exception: every line loads one, so lines in other sections must not be treated as duplicates.
  *
  * @param firstSection the name in the file's first header, which is `PHP` in the stock `php.ini`
  */
-export function getScopeResolver({ path = "" }: IniDialectSettings, firstSection: string | null | undefined) {
-  const isPhp = firstSection === "PHP" || phpFiles.test(path);
-  return (section: string | null) => (isPhp && !/^(?:PATH|HOST)=/i.test(section ?? "") ? null : section);
+export function getScopeResolver(
+  { path = "", key }: IniDialectSettings & { readonly key: string },
+  firstSection: string | null | undefined,
+) {
+  const isFlat = (firstSection === "PHP" || phpFiles.test(path)) && !/^(?:zend_)?extension$/i.test(key);
+  return (section: string | null) => (isFlat && !/^(?:PATH|HOST)=/i.test(section ?? "") ? null : section);
 }

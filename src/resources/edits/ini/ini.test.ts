@@ -103,6 +103,9 @@ test.each([
   expect(edit(before, { path, section })).toBe(after),
 );
 
+test("keeps the PHP extensions that another section loads", () =>
+  expect(edit("extension=v\n[PHP]\nextension=gd\n", { section: null, key: "extension" })).toBe("unchanged"));
+
 test("refuses a value that would be parsed as a comment", () =>
   expect(edit("", { value: "a #b", inline_comments: true })).toContain(
     "would not contain the configured value",

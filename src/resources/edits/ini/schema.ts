@@ -41,7 +41,7 @@ export const iniSettings = {
     optional: true,
     identity: true,
     description:
-      "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section. PHP ignores all section headers except `[PATH=…]` and `[HOST=…]`, so in its configuration files an existing key is found in any other section.",
+      "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section. PHP ignores all section headers except `[PATH=…]` and `[HOST=…]`, so in its configuration files an existing key is found in any other section. This does not apply to `extension` and `zend_extension`, which can be repeated.",
     check: checkSectionName,
   }),
   key: string({
