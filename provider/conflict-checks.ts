@@ -79,7 +79,7 @@ export function withConflictChecksPerWalk(provider: Provider): Provider {
 function toConflictEntry(
   { schema }: Provider,
   { type, config }: PlanRequest,
-  { planned }: PlanResponse,
+  { planned, editedContent }: PlanResponse,
   realNames: RealNames | undefined,
 ) {
   const kind = schema.resources.get(type)!;
@@ -97,6 +97,7 @@ function toConflictEntry(
     marks: [],
     subject: { address: `${type} "${String(id)}" (${settings.join(", ")})` },
     wanted,
+    editedContent,
     ...(realNames === undefined ? {} : { realNames }),
   };
 }

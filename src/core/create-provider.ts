@@ -16,6 +16,7 @@ import { applyResource } from "./apply/apply-resource.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
+import { recordStoredProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
@@ -78,6 +79,8 @@ export interface ProviderOptions {
   readonly problems?: readonly Diagnostic[];
   /** Set if the engine does not report which values are sensitive. Every setting is then scanned for known secrets. */
   readonly lacksSensitivePaths?: boolean;
+  /** See {@link ProviderContext.sharesOwnership}. Defaults to false. */
+  readonly sharesOwnership?: boolean;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -88,6 +91,7 @@ export function createProvider({
   plannedChanges = createPlannedChanges(),
   problems = [],
   lacksSensitivePaths = false,
+  sharesOwnership = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -103,6 +107,7 @@ export function createProvider({
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
     plannedChanges,
+    sharesOwnership,
     objects: createWrittenObjects(names),
     changedLocks: new Set(),
     writes: createWriteGuard(),
@@ -184,8 +189,10 @@ export function createProvider({
       ];
       return maskSecrets(await planResource(context, request), requestSecrets);
     },
-    recordUnplanned: (request, planned) =>
-      recordPlannedMembers(context, getKind(request.type), request, planned),
+    recordUnplanned(request, planned) {
+      recordPlannedMembers(context, getKind(request.type), request, planned);
+      recordStoredProvenance(context, getKind(request.type), request);
+    },
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },

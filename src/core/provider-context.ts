@@ -39,6 +39,11 @@ export interface ProviderContext {
   readonly becomeChecked: Set<Session>;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
+  /**
+   * Whether every instance that declares an object created by Conn3x may delete it. That is only safe if the engine
+   * keeps an object while another instance declares it, which plain OpenTofu and Terraform cannot do.
+   */
+  readonly sharesOwnership: boolean;
   readonly objects: WrittenObjectTracker;
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;

@@ -118,6 +118,11 @@ export interface PlanResponse {
   readonly private: Uint8Array;
   readonly diagnostics: readonly Diagnostic[];
   readonly decision: Decision;
+  /**
+   * The current content of the file that the step edits, if the step has a planned change. It is only used to detect
+   * conflicting edits, and must never be shown or saved.
+   */
+  readonly editedContent?: Buffer | undefined;
   /** Whether the change was planned without reading the host because the host was unreachable. Defaults to false. */
   readonly unseen?: boolean;
   /**

@@ -2,6 +2,7 @@
  * @module Applies a step to its host. It reads the current state, makes the necessary changes, verifies them and
  * records the result.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -11,6 +12,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
+import { inheritProvenance, recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -154,6 +156,7 @@ export async function buildStepResponse(
     );
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
+    recordProvenance(work, applied, data);
     if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, desired));
     const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
     const secrets = await hashAppliedSecrets(
@@ -203,10 +206,8 @@ export async function buildStepFailure(
  * Returns the private state to store for a resource. It adds the host's machine ID and, for a create, whether the
  * managed object already existed.
  */
-function buildPrivateData(
-  { kind, request, desired }: StepApplyContext,
-  before: InitialHostState | undefined,
-): PrivateData {
+function buildPrivateData(work: StepApplyContext, before: InitialHostState | undefined): PrivateData {
+  const { kind, request, desired } = work;
   const planned = privateDataAfterApply(kind, request);
   if (before === undefined) return planned;
   const { found, machine, recreate = false } = before;
@@ -218,11 +219,9 @@ function buildPrivateData(
     begun ||
     (inheritedPrivate !== undefined && decodePrivate(kind.schema, inheritedPrivate).existedBefore === false);
   const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
-  return {
-    ...data,
-    holderMade,
-    existedBefore: (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired),
-  };
+  const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
+  const own = { ...data, holderMade, existedBefore };
+  return recreate ? own : inheritProvenance(work, desired, found, own);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** @module Destroys a step's resource, which may delete the managed file, package or other object from the host. */
+
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -6,6 +7,7 @@ import { keptResponse } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { forgetProvenance } from "../claims/provenance.ts";
 import {
   recordRemovedMembers,
   withDeclaredMembers,
@@ -104,6 +106,7 @@ async function removeLocked(
       withDeclaredMembers({ context, session, kind }, prior, found),
       data.holderMade,
       getPlannedRemovals(context, getHostIdentity(session), kind, decodePlanned(request.plannedPrivate)),
+      data.parents,
     );
   };
   const first = await decide();
@@ -118,6 +121,7 @@ async function removeLocked(
   context.objects.recordRemoval(host, kind, prior);
   if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
   recordRemovedMembers({ context, session, kind }, prior);
+  forgetProvenance({ context, session, kind }, prior);
   const responses = await context.restarts.track(host, undefined, () =>
     performOperations(session, operations, progress),
   );

@@ -185,6 +185,7 @@ export function recordAppliedMembers(
       : !registry.hasWholePlan && !former.includes(member);
   const isSameObject = (member: string) =>
     isNull(prior) &&
+    !scope.context.sharesOwnership &&
     registry.otherLists(String(object.revision), member).some((list) => isSameSet(list, members));
   const added = members.filter(
     (member) =>

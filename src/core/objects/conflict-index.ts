@@ -2,12 +2,15 @@
  * @module Indexes resources by the file, package or other object that they manage. Each resource is compared only with
  * others that manage the same object, so conflict detection takes linear time.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
+import { findClaimConflicts, getClaimRoots } from "../claims/claim-conflicts.ts";
+import { findEditConflicts } from "../claims/edit-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
@@ -31,6 +34,9 @@ interface ConflictDetectorEntry {
   readonly config: string;
 }
 
+/** The number of steps on one file whose edits the index compares. Comparing them in pairs takes quadratic time. */
+const maxComparedEdits = 32;
+
 export function createConflictIndex(): ObjectConflictDetector {
   const entries = new Map<string, Set<ConflictDetectorEntry>>();
   const compact = createObjectCompactor();
@@ -44,7 +50,9 @@ export function createConflictIndex(): ObjectConflictDetector {
         const one = { instance: { ...instance, planned: compact(instance.planned) }, config: key };
         for (const name of known) entries.set(name, (entries.get(name) ?? new Set()).add(one));
       }
-      return others.flatMap((other) => findConflicts([other.instance, instance]));
+      const isCrowded = others.length > maxComparedEdits;
+      const prepare = (one: PlannedInstance) => (isCrowded ? { ...one, editedContent: undefined } : one);
+      return others.flatMap((other) => findConflicts([other.instance, instance].map(prepare)));
     },
   };
 }
@@ -60,7 +68,11 @@ function indexKeys(instance: PlannedInstance): {
   const claims = getPathClaims(instance);
   const searches = traversesDirectory(instance);
   const hosts = [...new Set(claims.map(({ host }) => host))];
-  const objects = [...getIdentities(instance), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
+  const objects = [
+    ...getIdentities(instance),
+    ...getClaimRoots(instance),
+    ...claims.map(({ path, host }) => `at ${path} ${host}`),
+  ];
   const all = hosts.map((host) => `all ${host}`);
   const searching = hosts.map((host) => `searching ${host}`);
   return {
@@ -108,11 +120,13 @@ function createObjectCompactor(): (object: Value) => Value {
 export function findConflicts(configured: readonly PlannedInstance[]): readonly Diagnostic[] {
   const instances = resolvePlannedLinks(configured);
   const claims = instances.flatMap(getPathClaims);
-  return [
+  const direct = [
     ...findObjectConflicts(instances),
     ...findPathTypeConflicts(claims),
     ...findContentConflicts(claims),
     ...findAttributeConflicts(claims),
     ...findPurgeConflicts(claims),
   ];
+  // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
+  return direct.length > 0 ? direct : [...findClaimConflicts(instances), ...findEditConflicts(instances)];
 }

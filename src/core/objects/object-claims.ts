@@ -4,6 +4,7 @@
  *
  * Both declared and removed objects are mapped to lookup keys. A removal affects a declared object if they share a key.
  */
+
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
@@ -14,6 +15,8 @@ import { at } from "../../values/path.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { createCoveringClaimFinder } from "../claims/claim-conflicts.ts";
+import { createSharedEditFinder } from "../claims/edit-conflicts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { removalDeletesData } from "./data-loss-warning.ts";
 import { type InstanceObjectIdentity, possibleIdentities } from "./object-identity.ts";
@@ -28,6 +31,8 @@ export interface ManagedObject extends InstanceObjectIdentity {
   readonly address: string;
   /** The host's name in the `hosts` setting of the `circuit` block. */
   readonly host?: string | undefined;
+  /** Whether the instance has no planned change, so that the apply will not restore its object. Defaults to false. */
+  readonly isUnchanged?: boolean;
 }
 
 /** The reason why an object, such as a file, is left on the host although its resource is destroyed. */
@@ -78,6 +83,10 @@ export function findRetentions(
 ): readonly (ObjectRetentionReason | undefined)[] {
   const claims = new ManagedObjectRegistry();
   for (const object of declared) claims.declare(object);
+  const [findCoveringClaim, findSharedEdit] = [
+    createCoveringClaimFinder(declared),
+    createSharedEditFinder(declared),
+  ];
   return removed.map((object) => {
     const holders = claims
       .remove(object)
@@ -90,6 +99,9 @@ export function findRetentions(
     if (other !== undefined) return { retainedBy: other.address, keeps: "shared" };
     if (same.length > 0) return { retainedBy: object.address, keeps: "same_object" };
     if (holders[0] !== undefined) return { retainedBy: holders[0].address, keeps: "managed_contents" };
+    const sharer = findCoveringClaim(object) ?? findSharedEdit(object);
+    if (sharer !== undefined && sharer.address !== object.address)
+      return { retainedBy: sharer.address, keeps: "shared" };
     const presumed = findPresumedHolder(object, declared);
     return (
       presumed && {

@@ -42,6 +42,8 @@ export interface PlannedInstance {
    * the planned value.
    */
   readonly wanted?: ReadonlySet<string>;
+  /** See `PlanResponse.editedContent`. */
+  readonly editedContent?: Buffer | undefined;
 }
 
 /**

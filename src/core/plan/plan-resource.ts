@@ -2,11 +2,13 @@
  * @module Plans one instance. `src/revision` decides on the action, and this module fills in the common attributes and
  * runs the plan checks.
  */
+
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hasEndpointChanged } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
+import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import {
   decide,
   decideDelete,
@@ -21,6 +23,7 @@ import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instanc
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
+import { recordStoredProvenance } from "../claims/provenance.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
@@ -51,6 +54,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const outcome = await decideChange(context, kind, request, local);
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned);
+    recordStoredProvenance(context, kind, request);
     const [checkResult, removalResult] = await Promise.all([
       checkPlan(context, kind, { ...request, ...outcome, local }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
@@ -80,6 +84,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         plannedPrivate(kind, request, outcome, checkResult),
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
+      ...getEditedContent(kind, checkResult),
       ...(checkResult.unseen ? { unseen: true } : {}),
       ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
     };
@@ -123,6 +128,13 @@ function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanReques
   if (wasSkipped(getFields(prior))) return {};
   const keeps = getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
   return keeps === undefined ? {} : { keeps };
+}
+
+/** Returns the content of the file that a step edits, if the plan has read it. A missing file counts as empty. */
+function getEditedContent(kind: Kind, { facts }: PlanCheckResult): Pick<PlanResponse, "editedContent"> {
+  if (kind.role === "action" || kind.fileEdit === undefined || facts === undefined) return {};
+  // The cast is safe because only a kind whose facts are a `TextFile` has `fileEdit`.
+  return { editedContent: (facts as TextFile).content ?? Buffer.alloc(0) };
 }
 
 /** Checks whether bringing an object into its planned state deletes data. */

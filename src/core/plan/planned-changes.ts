@@ -30,6 +30,8 @@ export interface PlannedChanges {
    * the host.
    */
   members(host: string, type: string): ListItemRegistry;
+  /** Returns the keys of the objects that Conn3x has created on the host. See `src/core/claims/provenance.ts`. */
+  created(host: string): Set<string>;
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
    * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
@@ -43,7 +45,12 @@ export function createPlannedChanges(): PlannedChanges {
   const [removed, provided] = [namesByKind(), namesByKind()];
   const predictions = new Map<string, PlainObject>();
   const registries = new Map<string, ListItemRegistry>();
+  const createdKeys = new Map<string, Set<string>>();
   return {
+    created(host) {
+      if (!createdKeys.has(host)) createdKeys.set(host, new Set());
+      return createdKeys.get(host)!;
+    },
     members(host, type) {
       const key = `${host} ${type}`;
       if (!registries.has(key)) registries.set(key, createMemberRegistry());

@@ -84,7 +84,9 @@ async function diffRemoval(
   const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const removed = withRemovableMembers({ context, session, kind }, applied, data);
   return kind
-    .diffFiles(found.facts, removed, (known) => kind.remove(known, found, data.holderMade))
+    .diffFiles(found.facts, removed, (known) =>
+      kind.remove(known, found, data.holderMade, undefined, data.parents),
+    )
     .map((diff) => ({ ...diff, isRemoval: true }));
 }
 

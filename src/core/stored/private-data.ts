@@ -28,6 +28,8 @@ export interface PrivateData {
   readonly added?: readonly string[];
   /** Whether Conn3x also created the object's container, such as the file that holds a line. */
   readonly holderMade?: boolean;
+  /** The serialized keys of the parents that Conn3x created implicitly, such as an INI section. See `StepKind.parents`. */
+  readonly parents?: readonly string[];
   /**
    * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
    */
@@ -76,6 +78,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
   if (data.added !== undefined) json.added = [...data.added];
   if (data.holderMade === true) json.holder_made = true;
+  if (data.parents !== undefined) json.parents = [...data.parents];
   if (data.unsettled === true) json.unsettled = true;
   if (data.imported === true) json.imported = true;
   if (data.claimed !== undefined && data.claimed.length > 0) json.claimed = [...data.claimed];
@@ -122,6 +125,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     ...(json.imported === true ? { imported: true } : {}),
     ...(typeof json.machine === "string" ? { machine: json.machine } : {}),
     ...(isStringArray(json.added) ? { added: json.added } : {}),
+    ...(isStringArray(json.parents) ? { parents: json.parents } : {}),
     ...(isStringArray(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),
   };

@@ -162,6 +162,7 @@ function toPlannedInstance(
     accesses,
     wanted: enforcedSettings(type.schema, config),
     ...(realNames === undefined ? {} : { realNames }),
+    ...(final.editedContent && { editedContent: final.editedContent }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),
   };
 }

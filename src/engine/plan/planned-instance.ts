@@ -56,6 +56,8 @@ export interface PlannedInstance {
   readonly realNames?: RealNames;
   /** The names of the settings that an apply restores to their configured values if they drift on the host. */
   readonly wanted?: ReadonlySet<string>;
+  /** See `PlanResponse.editedContent`. */
+  readonly editedContent?: Buffer;
   /** True if the object is to be created and its host was unreachable during planning. */
   readonly unseen?: boolean;
   /**

@@ -229,7 +229,13 @@ const deserializeReadResponse = ({
   private: decodeBase64(privateData),
 });
 
-const serializePlanResponse = ({ planned, private: privateData, decision, ...rest }: PlanResponse) => ({
+const serializePlanResponse = ({
+  planned,
+  private: privateData,
+  decision,
+  editedContent: _,
+  ...rest
+}: PlanResponse) => ({
   ...rest,
   planned: serializeValue(planned),
   private: encodeBase64(privateData),

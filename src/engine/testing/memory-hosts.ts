@@ -198,6 +198,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         return known;
       };
       return createProvider({
+        sharesOwnership: true,
         kinds: memoryKinds,
         sessions: { session: pool, close: async () => undefined },
       });

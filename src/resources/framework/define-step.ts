@@ -8,6 +8,7 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
+import { type ClaimKey, serializeClaimKey } from "./claim.ts";
 import {
   buildIdentifier,
   commonMembers,
@@ -27,6 +28,7 @@ import { buildHostResourceSchema } from "./settings.ts";
 import type { BatchStep, PreparedBatchStep, UntypedStepBatchHooks } from "./step-batch.ts";
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { diffEditedFiles } from "./text/file-diffs.ts";
+import { type FileEdit, getContentAfter } from "./text/file-edit.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
 /**
@@ -54,6 +56,7 @@ export function defineStep<
 >(definition: StepDefinition<S, F, Q, A, N>): StepKind<unknown, Plain> {
   const requests = new HookArgumentsBuilder<S>(definition.settings);
   const type = `conn3x_${definition.name}`;
+  const changes = changeMembers(definition, requests);
   const kind = definedMembers<StepKind<F, Q>>({
     role: "step",
     type,
@@ -62,7 +65,8 @@ export function defineStep<
     ...occupancyMembers(definition, requests),
     ...readMembers(definition, requests),
     ...planMembers(definition, requests),
-    ...changeMembers(definition, requests),
+    ...changes,
+    fileEdit: buildFileEdit(definition, requests, changes),
     ...removalMembers(definition, requests),
     ...executionMembers(definition, requests, type),
     inheritsHostValue: requests.settings.flagged("inheritsHostValue"),
@@ -119,11 +123,13 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { name, settings, occupies }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { id, lock, members, provides, removes, displaces, createsContainer } = occupies;
+  const { id, lock, claims, parents, members, provides, removes, displaces, createsContainer } = occupies;
   const withDeclared = members?.withDeclared;
   return {
     id: buildIdentifier(name, settings, id, requests),
     exclusive: lock && ((object) => lock(requests.object(object))),
+    claims: claims && ((object, realNames) => claims({ ...requests.object(object), realNames })),
+    parents: parents && ((object, facts) => parents({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
     removedNames: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
@@ -142,6 +148,29 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     },
   };
 }
+
+function buildFileEdit<S extends SettingDeclarations, F, Q extends Plain, A>(
+  { occupies: { editedFile } }: StepDefinition<S, F, Q, A>,
+  requests: HookArgumentsBuilder<S>,
+  { operate, remove }: OptionalStepTypeFields<F, Q>,
+): FileEdit | undefined {
+  // The cast is safe because `editedFile` can only be defined if the facts are a `TextFile`.
+  const asFound = (content: Buffer): ReadResult<F> => ({ state: "present", facts: { content } as F });
+  return (
+    editedFile && {
+      getPath: (object) => editedFile(requests.object(object)),
+      apply: (object, content) =>
+        requests.settings.known(object) &&
+        getContentAfter(operate!(withUnknownAsNull(object), asFound(content)), content),
+      remove: (object, content) =>
+        requests.settings.known(object) &&
+        getContentAfter(remove!(withUnknownAsNull(object), asFound(content)), content),
+    }
+  );
+}
+
+const withUnknownAsNull = (object: PlainObject): PlainObject =>
+  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]));
 
 function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, import: importHooks }: StepDefinition<S, F, Q, A>,
@@ -217,9 +246,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       ((facts, object, getOperations) => {
         // The diff is also shown if the step may be skipped, because the plan must show every possible change.
         if (requests.settings.known({ ...object, when: null }) === undefined) return [];
-        const known = Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]);
         const files = editedFiles({ ...requests.object(object), facts });
-        return diffEditedFiles(files, getOperations(Object.fromEntries(known)));
+        return diffEditedFiles(files, getOperations(withUnknownAsNull(object)));
       }),
     predict:
       predict &&
@@ -306,12 +334,14 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         const wasSet = requests.isSet(stored ?? {});
         return definition.apply({ ...request, wasSet, desired, changing, removals });
       }),
-    remove: (object, found, createdContainer = false, removals = undefined) =>
+    remove: (object, found, createdContainer = false, removals = undefined, createdParents = []) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {
         const request = { facts, realNames: found.realNames, prior: requests.stored(object) };
-        return (
-          definition.delete?.({ ...request, isSet: requests.isSet(object), createdContainer, removals }) ?? []
-        );
+        const origin = {
+          createdContainer,
+          isCreatedParent: (key: ClaimKey) => createdParents.includes(serializeClaimKey(key)),
+        };
+        return definition.delete?.({ ...request, ...origin, isSet: requests.isSet(object), removals }) ?? [];
       }),
   };
 }

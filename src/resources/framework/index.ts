@@ -5,6 +5,7 @@
  */
 
 // Functions for defining resource types, and the argument types of their hooks.
+export type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
 export { defineDataSource } from "./data-source.ts";
 export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
 export { defineStep, reportReadFailure } from "./define-step.ts";

@@ -14,13 +14,15 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ManagedEntryTrackingHooks } from "../../values/schema/managed-entry-tracking.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
+import type { Claim, ImplicitParent } from "./claim.ts";
 import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
-import type { FactQuery, FollowUpFactQuery, ReadResult } from "./fact-query.ts";
+import type { FactQuery, FollowUpFactQuery, ReadResult, RealNames } from "./fact-query.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { DataLossDeclaration, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { UntypedPlanDisplayHooks } from "./plan-display.ts";
 import type { UntypedStepBatchHooks } from "./step-batch.ts";
+import type { FileEdit } from "./text/file-edit.ts";
 
 /** Computes a resource's `id`, which identifies the managed object on the host and appears in messages. */
 export interface InstanceIdBuilder {
@@ -256,6 +258,12 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * to another step individually.
    */
   readonly members?: ManagedEntryTrackingHooks<F>;
+  /** Returns the objects that the step claims in addition to its ID and its paths. */
+  readonly claims?: (object: PlainObject, realNames: RealNames | undefined) => readonly Claim[];
+  /** Returns the objects that the step creates implicitly if they are missing, such as the section of an INI key. */
+  readonly parents?: (object: PlainObject, facts: F) => readonly ImplicitParent[];
+  /** Set if the step edits part of one file, and its facts are a `TextFile`. */
+  readonly fileEdit?: FileEdit;
   /**
    * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
    * steps are then allowed to remove those objects as a side effect.
@@ -363,12 +371,14 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    *
    * @param prior the object as it was last applied
    * @param createdContainer whether Conn3x created the object's container
+   * @param createdParents the serialized keys of the {@link parents} that Conn3x created
    */
   readonly remove: (
     prior: PlainObject,
     found: ReadResult<F>,
     createdContainer?: boolean,
     removals?: PlannedRemovals,
+    createdParents?: readonly string[],
   ) => readonly Operation[];
 }
 

@@ -15,6 +15,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
+import type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
@@ -24,6 +25,7 @@ import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.t
 import type { PlanDetail } from "./plan-display.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type { EditedFiles } from "./text/file-diffs.ts";
+import type { TextFile } from "./text/text-file.ts";
 import type {
   Config,
   Desired,
@@ -187,6 +189,25 @@ export interface OccupancyHooks<S, F> {
    * a directory `purge` and enables conflict detection.
    */
   readonly paths?: readonly DerivedPath<SettingOrDriftBlockName<S>>[];
+  /**
+   * Returns the objects, beyond its `id` and its paths, that the step requires to exist, to be absent or to have a
+   * value. The settings in `id.from` are known. Return no claim for another setting while that setting is unknown.
+   *
+   * @param request.realNames the canonical names, or undefined if the host has not been read
+   */
+  readonly claims?: (
+    request: ObjectRequest<S> & { readonly realNames: RealNames | undefined },
+  ) => readonly Claim[];
+  /**
+   * Returns the objects that the step creates around its own object if they are missing, such as the section of an INI
+   * key. See {@link DeleteRequest.isCreatedParent}.
+   */
+  readonly parents?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly ImplicitParent[];
+  /**
+   * Returns the path of the file that the step edits. Conn3x then runs `apply` and `delete` on copies of the content, to
+   * find other steps that manage the same part. It can only be defined if the facts are a plain `TextFile`.
+   */
+  readonly editedFile?: TextFile extends F ? (request: ObjectRequest<S>) => string : never;
   /**
    * Returns a lock key, such as the path of the edited file. Steps with the same key on the same host are never applied
    * concurrently.
@@ -543,6 +564,11 @@ export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
    * {@link OccupancyHooks.createsContainer}.
    */
   readonly createdContainer: boolean;
+  /**
+   * Returns whether Conn3x created one of the {@link OccupancyHooks.parents}, for this step or for another one. Such a
+   * parent should be deleted if it is left empty.
+   */
+  readonly isCreatedParent: (key: ClaimKey) => boolean;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
 }

@@ -127,7 +127,11 @@ async function openRun(
   const run = await closeOnError(sessions, () =>
     embeddedEngine.startRun({
       project: { configuration, variables, variableOptions: [], statePath: undefined },
-      connections: { sessions, provider: createProvider({ sessions }), ...(signal && { signal }) },
+      connections: {
+        sessions,
+        provider: createProvider({ sessions, sharesOwnership: true }),
+        ...(signal && { signal }),
+      },
       selection: { ...options, limit: splitPatterns(options.limit ?? []) },
       operation: "OperationTypeApply",
       mode,

@@ -53,5 +53,12 @@ function toManagedObject(
   const realNames =
     side === "before" ? log.realNames(type, planned) : log.desiredObject(type, planned)?.realNames;
   const schema = providerSchema.resources.get(type)!;
-  return { type: { name: type, schema }, planned, address, host, ...(realNames && { realNames }) };
+  return {
+    type: { name: type, schema },
+    planned,
+    address,
+    host,
+    isUnchanged: change.decision.action === "none",
+    ...(realNames && { realNames }),
+  };
 }

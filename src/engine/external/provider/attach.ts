@@ -82,7 +82,12 @@ export async function attachProvider(
   const held = createConflictIndex();
   let checksConflicts = false;
   const open = (): Provider => {
-    const created = createProvider({ sessions: shared, plannedChanges, lacksSensitivePaths: true });
+    const created = createProvider({
+      sessions: shared,
+      plannedChanges,
+      lacksSensitivePaths: true,
+      sharesOwnership: true,
+    });
     const provider = withConflictChecks(created, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };

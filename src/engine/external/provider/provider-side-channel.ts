@@ -107,7 +107,7 @@ export interface ProviderSideChannel {
  * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
  * the same object.
  */
-export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames">;
+export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "editedContent">;
 
 /**
  * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply
@@ -194,6 +194,7 @@ export function createProviderLog(
           wants.set(objectKey(request.type, response.planned), {
             wanted: enforcedSettings(schema, request.config),
             ...(real === undefined ? {} : { realNames: real }),
+            ...(response.editedContent && { editedContent: response.editedContent }),
           });
         }
         if (response.decision.action === "none") return response;

@@ -33,9 +33,16 @@ export function findSharedObjects(
 }
 
 const toManagedObject = (
-  { type, planned, subject: { address, host } }: PlannedInstance,
+  { type, planned, decision, subject: { address, host } }: PlannedInstance,
   realNames: PlannedInstance["realNames"],
-) => ({ type, planned, address, host, ...(realNames && { realNames }) });
+) => ({
+  type,
+  planned,
+  address,
+  host,
+  isUnchanged: decision.action === "none",
+  ...(realNames && { realNames }),
+});
 
 /** Checks whether an object is deleted only after its replacement has been created. */
 const isDeletedAfterReplacement = ({ deposed, decision }: PlannedInstance): boolean =>

@@ -43,6 +43,7 @@ import {
   tidy,
 } from "../../framework/index.ts";
 import { accountsLock, buildAccountOperations } from "../shared/accounts/account-script-builder.ts";
+import { claimAccount } from "../shared/accounts/claims.ts";
 import {
   planHostAssignedValues,
   refuseUnreadableAccount,
@@ -78,6 +79,8 @@ export const groupKind = defineStep({
   settings: groupSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
+    claims: ({ settings }) =>
+      claimAccount("group", { ...settings, listed: settings.members, isComplete: true }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
   },

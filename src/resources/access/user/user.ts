@@ -31,6 +31,7 @@ import {
   subtractStrings,
 } from "../../framework/index.ts";
 import { accountsLock } from "../shared/accounts/account-script-builder.ts";
+import { claimAccount } from "../shared/accounts/claims.ts";
 import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { applyUser } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
@@ -52,6 +53,8 @@ export const userKind = defineStep({
   settings: userSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
+    claims: ({ settings }) =>
+      claimAccount("user", { ...settings, listed: settings.groups, isComplete: settings.append === false }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
   },

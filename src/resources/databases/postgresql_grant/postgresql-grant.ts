@@ -43,6 +43,7 @@ import {
   selectJson,
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
+import { claimGrant } from "./claims.ts";
 import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
@@ -93,7 +94,11 @@ export const postgresqlGrantKind = defineStep({
 }`,
   settings: grantSettings,
   validate: checkGrant,
-  occupies: { id: createServerIdHooks<GrantSettings>(identity, formatGrantId), lock: postgresqlLock },
+  occupies: {
+    id: createServerIdHooks<GrantSettings>(identity, formatGrantId),
+    claims: ({ settings, realNames }) => claimGrant(settings, realNames),
+    lock: postgresqlLock,
+  },
   read: {
     query: postgresqlFacts<GrantFacts, PostgresqlGrantQueryKey, Planned<GrantSettings>>(
       (settings) => knownSettings(settings, querySettings),

@@ -93,6 +93,16 @@ export const iniPart: FilePart<IniKey, IniValues> = {
     const { lines, entries } = findKey(content, settings);
     return joinLines(removeEntries(lines, entries));
   },
+  parents: (settings) =>
+    settings.section
+      ? [
+          {
+            key: [`section:${settings.section}`],
+            exists: (content) => findKey(content, settings).section !== undefined,
+            removeIfEmpty: (content) => removeEmptySection(content, settings),
+          },
+        ]
+      : [],
   isEmpty: (content) =>
     splitLines(content).every(({ text }) => text === "" || parseSectionHeader(text) !== undefined),
 };
@@ -108,4 +118,15 @@ function formatAssignment(old: IniKeyValueLine, value: string, defaultSeparator:
 function removeEntries(lines: readonly TextLine[], entries: readonly IniEntry[]): readonly TextLine[] {
   const removed = new Set(entries.flatMap(({ start, end }) => lines.slice(start, end)));
   return lines.filter((line) => !removed.has(line));
+}
+
+/** Removes the key's section if it has only blank lines, together with the blank line that separates it from others. */
+function removeEmptySection(content: Buffer, settings: IniKey): Buffer {
+  const { lines, section } = findKey(content, settings);
+  if (section === undefined) return content;
+  const header = section.start - 1;
+  const next = lines.findIndex(({ text }, i) => i > header && text.trim() !== "");
+  if (next >= 0 && parseSectionHeader(lines[next]!.text) === undefined) return content;
+  const start = next < 0 && lines[header - 1]?.text === "" ? header - 1 : header;
+  return joinLines(lines.filter((_, i) => i < start || (next >= 0 && i >= next)));
 }

@@ -64,6 +64,7 @@ export const lineKind = defineStep({
           : undefined,
     },
     lock: ({ settings }) => settings.path,
+    editedFile: ({ settings }) => settings.path,
     createsContainer: createsFile,
   },
   read: {

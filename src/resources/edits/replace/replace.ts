@@ -63,6 +63,7 @@ export const replaceKind = defineStep({
   occupies: {
     id: { from: ["path", "regexp"], format: ({ settings }) => `${settings.path}:${settings.regexp}` },
     lock: ({ settings }) => settings.path,
+    editedFile: ({ settings }) => settings.path,
   },
   read: {
     query: defineTextFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),

@@ -49,6 +49,19 @@ export const createValuePart = (
     const parse = selectDocument(parseFile, document);
     return applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key));
   },
+  parents: ({ key, document }) =>
+    key.slice(0, -1).map((_, i) => {
+      const [parse, parent] = [selectDocument(parseFile, document), key.slice(0, i + 1)];
+      const read = (content: Buffer) => getValueAt(getCachedData(parse, content), parent);
+      return {
+        key: [`document:${document ?? 0}`, ...parent.map((name) => `key:${name}`)],
+        exists: (content) => read(content) !== undefined,
+        removeIfEmpty: (content) =>
+          isDeepStrictEqual(read(content), {})
+            ? applyVerifiedEdit(parse, content, parent, (text) => removeValue(parse, text, parent))
+            : content,
+      };
+    }),
   isEmpty: (content) =>
     tryEdit(() => hasOnlyEmptyObjects(getCachedData(parseFile, content))) === true &&
     !/#|\/[/*]/.test(content.toString()),

@@ -46,8 +46,11 @@ export function addMember(text: string, { start, end, members }: InlineObjectSpa
 }
 
 /** Removes the key-value pair at `index` and its comma from a `{ … }` object, and returns the new text. */
-export function removeMember(text: string, { members }: InlineObjectSpan, index: number): string {
+export function removeMember(text: string, { start, end, members }: InlineObjectSpan, index: number): string {
   const [previous, member] = [members[index - 1], members[index]!];
+  // Adding the first member can spread `{}` over several lines, so removing the last member joins the braces again.
+  const rest = text.slice(start, member.start) + text.slice(member.end, end);
+  if (/^\{\s*\n\s*\}$/.test(rest)) return splice(text, { start, end }, "{}");
   const ownComma = findCommaAfter(text, member);
   if (ownComma !== undefined) return removeSpan(removeComma(text, ownComma, true), member);
   if (previous === undefined) return removeSpan(text, member);

@@ -145,9 +145,13 @@ function removeOne(text: string, key: DocumentKeyPath): string | undefined {
   if (node === undefined) return undefined;
   const statement = node.parent.type === "TOMLKeyValue" ? node.parent : node;
   const { parent } = statement;
-  return parent.type === "TOMLInlineTable"
-    ? removeMember(text, getBracedSpan(parent), parent.body.indexOf(statement as AST.TOMLKeyValue))
-    : removeLines(text, getSpan(statement));
+  if (parent.type === "TOMLInlineTable")
+    return removeMember(text, getBracedSpan(parent), parent.body.indexOf(statement as AST.TOMLKeyValue));
+  const span = getSpan(statement);
+  const rest = removeLines(text, span);
+  // A new table is appended after a blank line, which would otherwise be left at the end of the file.
+  const isLastTable = statement.type === "TOMLTable" && text.slice(span.end).trim() === "";
+  return isLastTable ? rest.replace(/\n\n$/, "\n") : rest;
 }
 
 /**

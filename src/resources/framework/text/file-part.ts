@@ -10,6 +10,7 @@ import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, SettingReader } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
+import type { ClaimKey, ImplicitParent } from "../claim.ts";
 import { hasUnknown } from "../known-setting-values.ts";
 import type { Operation, Refusal } from "../operation.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "../paths/file-write-settings.ts";
@@ -55,6 +56,8 @@ export interface FilePart<L, V> {
   readonly find: (content: Buffer, settings: L & V) => Partial<V> | undefined;
   readonly set: (content: Buffer, desired: L & V & InsertPositionSettings) => Buffer;
   readonly unset: (content: Buffer, settings: L & V) => Buffer;
+  /** Returns the sections or mappings that `set` creates if they are missing, starting with the outermost one. */
+  readonly parents?: (settings: L & V) => readonly FilePartParent[];
   /**
    * Checks whether the file has no meaningful content left. If so, and Conn3x created the file, it is deleted together
    * with its last entry.
@@ -67,6 +70,15 @@ export interface FilePart<L, V> {
   readonly anchoredAs?: "block";
   /** A fixed path, for resource types that always edit the same system file. Defaults to the step's `path` setting. */
   readonly file?: string;
+}
+
+/** A section or mapping that contains a part of a file. Its functions may throw `EditError`. */
+export interface FilePartParent {
+  /** The parent's key within the file, such as `["section:Journal"]`. */
+  readonly key: ClaimKey;
+  readonly exists: (content: Buffer) => boolean;
+  /** Returns the content without the parent, or the same content if the parent is missing or not empty. */
+  readonly removeIfEmpty: (content: Buffer) => Buffer;
 }
 
 /**
@@ -99,7 +111,14 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
     occupies: {
       lock: ({ settings }: { readonly settings: CommonFilePartSettings }) =>
         writeOptions(part, settings).path,
+      editedFile: ({ settings }: { readonly settings: CommonFilePartSettings }) =>
+        writeOptions(part, settings).path,
       createsContainer: createsFile,
+      parents: ({
+        settings,
+        facts,
+      }: RequestWithFileFacts<{ readonly settings: PlannedFilePartSettings<L, V> }>) =>
+        findParents(part, settings, facts),
     },
     read: {
       query: defineTextFileQuery((settings: CommonFilePartSettings) => {
@@ -144,12 +163,7 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
     },
     apply: ({ desired, facts }: RequestWithFileFacts<{ readonly desired: KnownFilePartSettings<L, V> }>) =>
       writePart(part, desired, facts),
-    delete: (
-      request: RequestWithFileFacts<{
-        readonly prior: KnownFilePartSettings<L, V>;
-        readonly createdContainer: boolean;
-      }>,
-    ) => deletePart(part, request.prior, request.facts, request.createdContainer),
+    delete: (request: DeletePartRequest<L, V>) => deletePart(part, request),
     execution: { batch: editBatch },
   };
 }
@@ -313,18 +327,46 @@ export function checkWrite(
   return [...warnAboutHardLinks(settings, file.names), ...checkInPlaceWrite(settings, file)];
 }
 
+/** Returns the parents of a part, with keys that start with the file. */
+const listParents = <L, V>(part: FilePart<L, V>, settings: KnownFilePartSettings<L, V>) =>
+  (part.parents?.(settings) ?? []).map((parent) => ({
+    ...parent,
+    key: [`file:${writeOptions(part, settings).path}`, ...parent.key],
+  }));
+
+function findParents<L, V>(
+  part: FilePart<L, V>,
+  settings: PlannedFilePartSettings<L, V>,
+  { content = empty }: TextFile,
+): readonly ImplicitParent[] {
+  if (settings.state === "absent" || !isKnown(part, settings)) return [];
+  return listParents(part, settings).map(({ key, exists }) => ({
+    key,
+    exists: tryEdit(() => exists(content)) !== false,
+  }));
+}
+
+type DeletePartRequest<L, V> = RequestWithFileFacts<{
+  readonly prior: KnownFilePartSettings<L, V>;
+  readonly createdContainer: boolean;
+  readonly isCreatedParent: (key: ClaimKey) => boolean;
+}>;
+
 function deletePart<L, V>(
   part: FilePart<L, V>,
-  prior: KnownFilePartSettings<L, V>,
-  facts: TextFile,
-  createdFile: boolean,
+  { prior, facts, createdContainer: createdFile, isCreatedParent }: DeletePartRequest<L, V>,
 ): readonly Operation[] {
   if (prior.state === "absent") return [];
   // Skip validation, because the validating program may already have been uninstalled.
   const target = { ...writeOptions(part, prior), validate: undefined };
   const { content = empty } = facts;
   const rest = tryEdit(() =>
-    part.find(content, prior) === undefined ? content : part.unset(content, prior),
+    listParents(part, prior)
+      .filter(({ key }) => isCreatedParent(key))
+      .reduceRight(
+        (remaining, { removeIfEmpty }) => removeIfEmpty(remaining),
+        part.find(content, prior) === undefined ? content : part.unset(content, prior),
+      ),
   );
   if (rest instanceof EditError) return [refuseEdit(target.path, rest)];
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);

@@ -1,0 +1,82 @@
+/** @module Collects the claims and the file edit of a planned or stored instance. */
+import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import type { Claim } from "../../resources/framework/claim.ts";
+import { kinds } from "../../resources/index.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isUnknown } from "../../values/value.ts";
+import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
+import { isSkipped, type PlannedInstance } from "../objects/planned-instance.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** An instance whose claims can be compared with those of other instances. */
+export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted">;
+
+/** The host of an instance. */
+interface ClaimHost {
+  /** A key that identifies the host by its address, port and jump hosts. */
+  readonly host: string;
+  /** The address and port of the host, for use in messages. */
+  readonly hostName: string;
+}
+
+/** A claim together with the instance that makes it. */
+export interface InstanceClaim<I extends Claimant> extends Claim, ClaimHost {
+  readonly instance: I;
+}
+
+/** An instance that edits part of a file. */
+export interface FileEditor<I extends Claimant> extends ClaimHost {
+  readonly instance: I;
+  readonly kind: AnyStepImplementation;
+  readonly object: PlainObject;
+  /** The path as it is configured. */
+  readonly path: string;
+  /** A key that identifies the file by its resolved path and its host. */
+  readonly file: string;
+}
+
+/** Returns the host of an instance, or undefined if the instance may be skipped or its host or ID is unknown. */
+function getClaimHost(kind: AnyStepImplementation, { planned }: Claimant): ClaimHost | undefined {
+  const fields = getFields(planned);
+  if (fields === undefined || isSkipped(planned)) return undefined;
+  const when = fields.get("when");
+  if (when !== undefined && isUnknown(when)) return undefined;
+  const endpoint = getEndpoint(fields.get("ssh"));
+  if (endpoint === undefined || !kind.id.from.every((name) => isWhollyKnown(fields.get(name)!)))
+    return undefined;
+  return { host: `${endpoint} ${getJumpPathKey(fields.get("ssh"))}`, hostName: formatEndpoint(endpoint) };
+}
+
+/** Returns the claims that an instance declares. A claim is left out if its setting is externally managed. */
+export function getClaims<I extends Claimant>(instance: I): readonly InstanceClaim<I>[] {
+  const kind = kinds.get(instance.type.name);
+  if (kind?.role !== "step" || kind.claims === undefined) return [];
+  const host = getClaimHost(kind, instance);
+  const { mode, ignore } = parseDriftPolicy(getFields(instance.planned) ?? new Map());
+  if (host === undefined || mode !== "enabled") return [];
+  return kind
+    .claims(plainObject(instance.planned), instance.realNames)
+    .filter(({ setting }) => !ignore.has(setting))
+    .map((claim) => ({ ...claim, ...host, instance }));
+}
+
+/**
+ * Returns the edit that an instance makes to a file, as a list of at most one element. The list is empty if any drift
+ * is tolerated, because the instance then does not repeat its edit.
+ */
+export function getFileEditors<I extends Claimant>(instance: I): readonly FileEditor<I>[] {
+  const kind = kinds.get(instance.type.name);
+  if (kind?.role !== "step" || kind.fileEdit === undefined) return [];
+  const host = getClaimHost(kind, instance);
+  const { mode, ignore } = parseDriftPolicy(getFields(instance.planned) ?? new Map());
+  if (host === undefined || mode !== "enabled" || ignore.size > 0) return [];
+  const object = plainObject(instance.planned);
+  const path = kind.fileEdit.getPath(object);
+  const file = `${removeExtraSlashes(instance.realNames?.[path] ?? path)} ${host.host}`;
+  return [{ ...host, instance, kind, object, path, file }];
+}

@@ -1,0 +1,115 @@
+/**
+ * @module Passes the record that Conn3x created an object to every instance that claims the object (G4). The last of
+ * those instances then deletes it, whichever one created it.
+ */
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { serializeClaimKey } from "../../resources/framework/claim.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull } from "../../values/value.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { canonicalId } from "../objects/object-identity.ts";
+import type { PlanRequest } from "../provider.ts";
+import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** The resource type and host of an instance. */
+interface ProvenanceScope {
+  readonly context: ProviderContext;
+  readonly session: Session;
+  readonly kind: AnyStepImplementation;
+}
+
+const getCreatedKeys = ({ context, session }: ProvenanceScope): Set<string> =>
+  context.plannedChanges.created(getHostIdentity(session));
+
+/**
+ * Returns the keys under which an instance's object and the file that it edits are recorded. Each has a key for the
+ * configured name and one for the resolved name, because a saved plan is applied without resolving all names again.
+ */
+function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObject) {
+  const names = context.names.of(getHostIdentity(session));
+  const spell = (prefix: string, name: string) => [
+    `${prefix} ${name}`,
+    `${prefix} ${canonicalId(name, names)}`,
+  ];
+  const { id, on_remove, state } = object;
+  const ownsObject =
+    context.sharesOwnership && typeof id === "string" && on_remove !== undefined && state !== "absent";
+  const path = kind.fileEdit?.getPath(object);
+  return {
+    object: ownsObject ? spell(kind.type, id) : [],
+    container:
+      path !== undefined
+        ? spell("file", removeExtraSlashes(path))
+        : ownsObject
+          ? spell(`${kind.type} container`, id)
+          : [],
+  };
+}
+
+/** Records which objects Conn3x created for an instance, so that other instances in this run can inherit them. */
+export function recordProvenance(scope: ProvenanceScope, object: PlainObject, data: PrivateData): void {
+  // The user has released these objects from Conn3x's ownership.
+  if (object.on_remove === "keep") return;
+  const [created, keys] = [getCreatedKeys(scope), getKeys(scope, object)];
+  if (data.existedBefore === false) for (const key of keys.object) created.add(key);
+  if (data.holderMade === true) for (const key of keys.container) created.add(key);
+  for (const key of data.parents ?? []) created.add(key);
+}
+
+/** Records the provenance of a stored instance that is being planned. Does nothing if the host's address is unknown. */
+export function recordStoredProvenance(
+  context: ProviderContext,
+  kind: Kind,
+  { prior, priorPrivate, login, forgets = false }: PlanRequest,
+): void {
+  if (kind.role === "action" || forgets || isNull(prior) || wasSkipped(getFields(prior))) return;
+  try {
+    const session = getSession(context, login ?? getSshBlock(prior));
+    recordProvenance(
+      { context, session, kind },
+      plainObject(prior),
+      decodePrivate(kind.schema, priorPrivate),
+    );
+  } catch (error) {
+    if (!(error instanceof InstanceFailure)) throw error;
+  }
+}
+
+/** Forgets an object that is being deleted, because an object that later appears in its place has another origin. */
+export function forgetProvenance(scope: ProvenanceScope, object: PlainObject): void {
+  for (const key of getKeys(scope, object).object) getCreatedKeys(scope).delete(key);
+}
+
+/**
+ * Completes the private data of a new instance with the objects that Conn3x created for other instances, and with the
+ * parents that this instance is about to create.
+ *
+ * @param found the facts that were read before the apply
+ */
+export function inheritProvenance(
+  scope: ProvenanceScope,
+  desired: PlainObject,
+  found: ReadResult<unknown>,
+  data: PrivateData,
+): PrivateData {
+  if (found.state !== "present") return data;
+  const [created, keys] = [getCreatedKeys(scope), getKeys(scope, desired)];
+  const parents = (scope.kind.parents?.(desired, found.facts) ?? [])
+    .filter(({ key, exists }) => !exists || created.has(serializeClaimKey(key)))
+    .map(({ key }) => serializeClaimKey(key));
+  return {
+    ...data,
+    ...(keys.object.some((key) => created.has(key)) && { existedBefore: false }),
+    ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
+    ...(parents.length > 0 && { parents }),
+  };
+}

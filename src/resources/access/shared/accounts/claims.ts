@@ -1,0 +1,39 @@
+/** @module Declares the claims of `user` and `group` steps, which can both manage a group's members. */
+import {
+  type Claim,
+  isDesiredAbsent,
+  knownStrings,
+  type MaybeUnknown,
+  mayBeDesiredAbsent,
+} from "../../../framework/index.ts";
+
+interface AccountMemberships {
+  readonly name: string;
+  readonly state: MaybeUnknown<"present" | "absent">;
+  /** The groups of a user, or the members of a group. Null means that the step does not manage them. */
+  readonly listed: MaybeUnknown<readonly MaybeUnknown<string>[]> | null;
+  /** Whether the step removes all other memberships. */
+  readonly isComplete: boolean;
+}
+
+/** A membership has a key below the user and a key below the group, because either one can list all its memberships. */
+const claimMembership = (user: string, group: string, setting: string): readonly Claim[] => [
+  { key: [`group:${group}`, `member:${user}`], setting },
+  { key: [`user:${user}`, `group:${group}`], setting },
+];
+
+/** Returns the claims of a step that manages a user or a group. */
+export function claimAccount(type: "user" | "group", account: AccountMemberships): readonly Claim[] {
+  const { name, listed, isComplete } = account;
+  const key = [`${type}:${name}`];
+  if (isDesiredAbsent(account)) return [{ key, value: null, setting: "state" }];
+  if (mayBeDesiredAbsent(account) || !Array.isArray(listed)) return [];
+  const setting = type === "user" ? "groups" : "members";
+  const known = knownStrings(listed);
+  return [
+    ...(isComplete && known.length === listed.length ? [{ key, scope: "exclusive", setting } as const] : []),
+    ...known.flatMap((other) =>
+      type === "user" ? claimMembership(name, other, setting) : claimMembership(other, name, setting),
+    ),
+  ];
+}
