@@ -1,47 +1,75 @@
-/** @module Generates stories whose steps edit the same few files. */
+/** @module Generates the stories of a theme. */
 import fc from "fast-check";
-import type { Step, Story, StoryEvent } from "./story.ts";
-
-/** A script that restores the files that the stories edit. */
-export const restoreScript = String.raw`rm -rf /srv/story; mkdir /srv/story; cd /srv/story
-printf '[main]\nold = 1\n' >app.ini; printf 'old: 1\n' >app.yaml; printf '{"old": 1}\n' >app.json
-printf 'old = 1\n' >app.toml; printf 'replace 1\nreplace 2\nreplace 3\n' >app.txt`;
+import { applyEvent, type Step, type Story, type StoryEvent } from "./story.ts";
+import type { StepTemplate, Theme } from "./themes/theme.ts";
 
 const pick = fc.constantFrom;
-const path = (...suffixes: string[]) => pick(...suffixes.map((suffix) => `/srv/story/app.${suffix}`));
-const structured = (suffix: string) => ({
-  path: path(suffix),
-  key: pick(["a"], ["a", "b"], ["a", "c", "d"], ["old"]),
-  value: pick<unknown>("x", 2, { b: 1 }),
-});
-const settingsByKind: Record<string, Record<string, fc.Arbitrary<unknown>>> = {
-  block: { path: path("ini", "yaml", "txt"), name: pick("one", "two"), content: pick("# a\n", "# b\n") },
-  line: { path: path("txt"), regexp: pick("replace", "^k="), line: pick("REPLACED", "k=1", "k=2") },
-  ini: { path: path("ini"), section: pick("main", "new"), key: pick("old", "k"), value: pick("1", "2") },
-  json_value: structured("json"),
-  yaml_value: structured("yaml"),
-  toml_value: structured("toml"),
-};
 
-const step = (name: string): fc.Arbitrary<Step> =>
-  fc.oneof(
-    ...Object.entries(settingsByKind).map(([kind, settings]) =>
-      fc.record(settings).map((values) => ({ name, kind, settings: values })),
+function stepArbitrary(theme: Theme, name: string): fc.Arbitrary<Step> {
+  return pick(...theme.templates).chain(([kind, candidates]) => {
+    const settings = Object.entries(candidates).map(([setting, values]) => [setting, pick(...values)]);
+    const notifies = pick(undefined, undefined, undefined, true);
+    const step = fc.record({
+      name: pick(name),
+      kind: pick(kind),
+      settings: fc.record(Object.fromEntries(settings)),
+      notifies,
+    });
+    // The round trip drops the settings that are undefined.
+    return step.map((value): Step => JSON.parse(JSON.stringify(value)));
+  });
+}
+
+const matches = (step: Step, [kind, candidates]: StepTemplate): boolean =>
+  kind === step.kind && Object.keys(step.settings).every((setting) => setting in candidates);
+
+/** Lists the events that give one setting another of its candidate values. */
+function listChanges(theme: Theme, steps: readonly Step[]): readonly StoryEvent[] {
+  return steps.flatMap((step, index) =>
+    Object.entries(theme.templates.find((template) => matches(step, template))?.[1] ?? {}).flatMap(
+      ([setting, values]) =>
+        values
+          .filter((value) => JSON.stringify(value) !== JSON.stringify(step.settings[setting]))
+          .map((value) => ({ type: "change" as const, index, setting, value })),
     ),
   );
-const event = (name: string): fc.Arbitrary<StoryEvent> =>
-  fc.oneof(
-    step(name).map((added) => ({ type: "add" as const, step: added })),
-    {
-      weight: 4,
-      arbitrary: fc.record({ type: pick("remove", "rename", "reorder", "flip"), index: fc.nat(3) }),
-    },
-  );
+}
 
-/** Generates stories of two to four steps and two events. The same seed gives the same stories. */
-export function generateStories(count: number, seed: number): readonly Story[] {
-  const story = fc
-    .tuple(fc.tuple(...["a", "b", "c", "d"].map(step)), pick(2, 3, 4), fc.tuple(event("e"), event("f")))
-    .map(([steps, length, events]) => ({ steps: steps.slice(0, length), events }));
-  return fc.sample(story, { numRuns: count, seed });
+function eventArbitrary(theme: Theme, { steps, events }: Story): fc.Arbitrary<StoryEvent> {
+  const changes = listChanges(theme, events.reduce(applyEvent, steps));
+  const step = stepArbitrary(theme, `added${events.length}`);
+  const index = fc.nat(11);
+  const weighted: readonly (readonly [number, fc.Arbitrary<StoryEvent>])[] = [
+    [2, fc.record({ type: pick("add"), step })],
+    [2, fc.record({ type: pick("fail", "kill"), step, index })],
+    [8, fc.record({ type: pick("remove", "rename", "reorder", "flip"), index })],
+    [2, fc.record({ type: pick("move"), index, target: index })],
+    [
+      3,
+      fc.record({
+        type: pick("manual"),
+        script: pick(...theme.manualChanges),
+        thenDestroy: pick(false, false, true),
+      }),
+    ],
+    [1, fc.record({ type: pick("destroy") })],
+    ...(changes.length === 0 ? [] : [[6, pick(...changes)] as const]),
+  ];
+  return fc.oneof(...weighted.map(([weight, arbitrary]) => ({ weight, arbitrary })));
+}
+
+/** Generates stories of two to four steps and three events. The same seed gives the same stories. */
+export function generateStories(theme: Theme, count: number, seed: number): readonly Story[] {
+  const addEvent = (story: Story): fc.Arbitrary<Story> =>
+    eventArbitrary(theme, story).map((event) => ({ ...story, events: [...story.events, event] }));
+  const story = pick(2, 3, 4)
+    .chain((length) =>
+      fc.tuple(...["a", "b", "c", "d"].slice(0, length).map((name) => stepArbitrary(theme, name))),
+    )
+    .map((steps): Story => ({ theme: theme.name, steps, events: [] }));
+  return fc.sample(story.chain(addEvent).chain(addEvent).chain(addEvent), {
+    numRuns: count,
+    seed,
+    unbiased: true,
+  });
 }

@@ -1,47 +1,100 @@
-/** @module Runs generated or saved stories on a lab host, and groups the failures. See README.md. */
+/** @module Runs generated or saved stories on a lab host, and reports the violations. See README.md. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { renderHostBlocks } from "../e2e/faults/interrupted-circuit.ts";
 import { openLab } from "../support/lab/lab.ts";
 import { generateStories } from "./generate.ts";
 import { loadProduct } from "./product.ts";
-import { runStory } from "./run-story.ts";
+import { runStory, type StoryResult } from "./run-story.ts";
+import { shrinkStory } from "./shrink.ts";
+import { createStage } from "./stage.ts";
 import type { Story } from "./story.ts";
+import { controllerFiles } from "./themes/files.ts";
+import { themes } from "./themes/index.ts";
+
+const text = { type: "string" } as const;
+const { values: options, positionals: files } = parseArgs({
+  allowPositionals: true,
+  options: { count: text, seed: text, themes: text, shrink: text, product: text, out: text },
+});
+
+const print = (line: string) => process.stdout.write(`${line}\n`);
+
+/** Returns the stories with their names. Stories of one theme are adjacent, because changing the theme resets the host. */
+function selectStories(): readonly (readonly [string, Story])[] {
+  if (files.length > 0)
+    return files
+      .map((file) => [basename(file, ".json"), JSON.parse(readFileSync(file, "utf8")) as Story] as const)
+      .sort(([, a], [, b]) => a.theme.localeCompare(b.theme));
+  const seed = Number(options.seed ?? 1);
+  const selected = (options.themes?.split(",") ?? themes.map(({ name }) => name)).map((name) => {
+    const theme = themes.find((candidate) => candidate.name === name);
+    if (theme === undefined) throw new Error(`The theme "${name}" does not exist.`);
+    return theme;
+  });
+  return selected.flatMap((theme) =>
+    generateStories(theme, Number(options.count ?? 3), seed).map(
+      (story, index) => [`${theme.name}-${seed}-${index}`, story] as const,
+    ),
+  );
+}
+
+/** Runs the stories and saves each result in `out`. Returns the number of stories that failed. */
+async function runStories(
+  stories: ReturnType<typeof selectStories>,
+  run: (story: Story) => Promise<StoryResult>,
+  out: string,
+): Promise<number> {
+  const seen = new Set<string>();
+  let failed = 0;
+  for (const [name, story] of stories) {
+    const { violations, applied, rejections, transcript } = await run(story);
+    const violation = violations.at(-1);
+    const rejected = rejections.length === 0 ? "" : `, rejected: ${[...new Set(rejections)].join("; ")}`;
+    print(
+      `${name}: ${violations.map(({ message }) => message).join("; ") || "passed"} [${applied} applied${rejected}]`,
+    );
+    writeFileSync(join(out, `${name}.txt`), transcript);
+    if (violation === undefined) continue;
+    failed++;
+    const stillFails = async (candidate: Story) =>
+      (await run(candidate)).violations.some(({ rule }) => rule === violation.rule);
+    const shrunk = await shrinkStory(
+      story,
+      stillFails,
+      seen.has(violation.message) ? 0 : Number(options.shrink ?? 8),
+    );
+    seen.add(violation.message);
+    writeFileSync(join(out, `${name}.json`), `${JSON.stringify(shrunk, null, 2)}\n`);
+  }
+  return failed;
+}
 
 async function main(): Promise<void> {
-  const text = { type: "string" } as const;
-  const { values } = parseArgs({
-    options: { count: text, seed: text, replay: text, product: text, out: text },
-  });
-  const stories: readonly Story[] = values.replay
-    ? [JSON.parse(readFileSync(values.replay, "utf8"))]
-    : generateStories(Number(values.count ?? 20), Number(values.seed ?? 1));
-  const product = loadProduct(resolve(values.product ?? __dirname, "conn3x-commands.cjs"));
-  const out = resolve(values.out ?? join(tmpdir(), "conn3x-story-failures"));
+  const stories = selectStories();
+  const product = loadProduct(resolve(options.product ?? __dirname));
+  const out = resolve(options.out ?? join(tmpdir(), "conn3x-story-results"));
   mkdirSync(out, { recursive: true });
   const lab = await openLab({ name: `stories-${process.pid}` });
   const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
-  const failures = new Map<string, number[]>();
   try {
-    const hosts = await lab.up(["web1"]);
+    const [host] = await lab.up(["web1"]);
     process.chdir(directory);
-    for (const [index, story] of stories.entries()) {
-      const failure = await runStory(story, product, hosts[0]!, renderHostBlocks(lab, hosts));
-      if (failure === undefined) continue;
-      failures.set(failure.signature, [...(failures.get(failure.signature) ?? []), index]);
-      writeFileSync(join(out, `${index}.json`), JSON.stringify(story, null, 2));
-      writeFileSync(join(out, `${index}.txt`), `${failure.signature}\n${failure.explanation}`);
+    for (const [path, content] of Object.entries(controllerFiles)) {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, content);
     }
+    const stage = createStage(host!, lab.keyFile);
+    const failed = await runStories(stories, (story) => runStory(story, product, stage), out).finally(
+      stage.inspector.close,
+    );
+    print(`${failed} of ${stories.length} stories failed. The transcripts are in ${out}.`);
+    process.exitCode = failed === 0 ? 0 : 1;
   } finally {
     await lab.down();
     rmSync(directory, { recursive: true, force: true });
   }
-  for (const [signature, indexes] of failures) process.stdout.write(`${signature} (${indexes.join(", ")})\n`);
-  const failed = [...failures.values()].flat().length;
-  process.stdout.write(`${failed} of ${stories.length} stories failed. The failures are in ${out}.\n`);
-  process.exitCode = failed === 0 ? 0 : 1;
 }
 
 void main();

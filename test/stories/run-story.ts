@@ -1,81 +1,228 @@
 /** @module Runs one story on a lab host and checks the guarantees after each event. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import type { LabHost } from "../support/lab/host.ts";
-import { restoreScript } from "./generate.ts";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import { checkEffect } from "./oracle/check-effect.ts";
+import { checkManualFilesSurvive, checkPlanIsComplete } from "./oracle/check-plan.ts";
+import {
+  explainsLeftover,
+  getKind,
+  keepsObject,
+  modifiesHost,
+  type PlannedChange,
+} from "./oracle/planned-change.ts";
+import { compareSnapshots, type Difference, type Snapshot } from "./oracle/snapshot.ts";
+import { Violation } from "./oracle/violation.ts";
 import type { Product } from "./product.ts";
-import { listChangedPaths, takeSnapshot } from "./snapshot.ts";
-import { applyEvent, renderStep, type Step, type Story } from "./story.ts";
+import { handlerMarker, renderCircuit } from "./render-circuit.ts";
+import type { Stage } from "./stage.ts";
+import { applyEvent, type Step, type Story } from "./story.ts";
+import { themes } from "./themes/index.ts";
 
-/** The first violation of a story. Failures with the same signature probably have the same cause. */
-export interface Failure {
-  readonly signature: string;
-  readonly explanation: string;
+export interface StoryResult {
+  /** The violations in the order of their discovery. Only an incomplete plan lets a story continue. */
+  readonly violations: readonly Violation[];
+  /** The number of configurations that were applied and checked. */
+  readonly applied: number;
+  /** The error summary of each configuration that a plan rejected. */
+  readonly rejections: readonly string[];
+  readonly transcript: string;
 }
 
-/** The fields of the JSON plan's `resource_changes` that the checks read. */
-interface Change {
-  readonly type: string;
-  readonly change: Record<"before" | "after", { readonly path?: string } | null>;
-  readonly conn3x: { readonly effect: string; readonly keeps?: string };
-}
+const failingStep: Step = { name: "failing", kind: "command", settings: { run: "exit 1" } };
 
-const changingEffects = ["new", "taken_over", "updated", "replaced", "removed"];
-const listPaths = ({ change }: Change) => [change.before?.path, change.after?.path];
-const isChanging = ({ conn3x }: Change): boolean => changingEffects.includes(conn3x.effect);
+/** A script that waits for up to five seconds until the processes of a killed run have ended on the host. */
+const awaitLogout = "for i in $(seq 100); do pgrep -u deploy >/dev/null || break; sleep 0.05; done";
 
-/** Runs a story in the working directory. `login` contains the circuit's `hosts` argument and `ssh` block. */
-export async function runStory(
-  story: Story,
-  product: Product,
-  host: LabHost,
-  login: string,
-): Promise<Failure | undefined> {
-  await host.must(restoreScript);
-  for (const file of ["terraform.tfstate", "terraform.tfstate.backup"]) rmSync(file, { force: true });
-  const snapshot = () => takeSnapshot(host.rootDirectory, "/srv/story");
-  const first = snapshot();
-  const kept = new Set<string | undefined>();
-  let log = "";
-  const run = async (...args: string[]): Promise<boolean> => {
-    const { status, output } = await product(...args);
-    log += `$ conn3x ${args.join(" ")}\n${output}`;
-    return status === 0;
-  };
-  const plan = async (...args: string[]): Promise<readonly Change[] | undefined> =>
-    (await run("plan", "-plan-json=plan.json", ...args))
-      ? JSON.parse(readFileSync("plan.json", "utf8")).resource_changes
-      : undefined;
-  const fail = (cause: string, subjects: readonly string[]): Failure => ({
-    signature: `${cause}: ${[...new Set(subjects)].sort().join(" ")}`,
-    explanation: `${log}\n${JSON.stringify(Object.fromEntries(snapshot()), null, 2)}\n`,
-  });
-  const types = (changes: readonly Change[]) => changes.map(({ type }) => type);
+/** The state of one story while it runs. Its methods throw a Violation. */
+class StoryRun {
+  transcript = "";
+  applied = 0;
+  readonly rejections: string[] = [];
+  readonly violations: Violation[] = [];
+  private readonly kept: PlannedChange[] = [];
+  private readonly manualChanges: Record<string, string> = {};
+  private steps: readonly Step[] = [];
+  private output = "";
+  private mayHavePendingHandler = false;
+  private latest: Snapshot;
+  private readonly first: Snapshot;
+  private readonly stage: Stage;
+  private readonly product: Product;
 
-  const configurations: (readonly Step[])[] = [story.steps];
-  for (const event of story.events) configurations.push(applyEvent(configurations.at(-1)!, event));
-  for (const steps of [...configurations, undefined]) {
-    const text = `circuit "story" {\n${login}${(steps ?? []).map(renderStep).join("")}}\n`;
-    writeFileSync("main.circuit.hcl", text);
-    log += `\n${text}`;
-    const before = snapshot();
-    const changes = await plan("-out=saved.plan", ...(steps === undefined ? ["-destroy"] : []));
-    // A configuration may be rejected before any change, but a destroy may not.
-    if (changes === undefined && steps !== undefined) continue;
-    if (changes === undefined) return fail("G4 the destroy plan fails", []);
-    const changing = changes.filter(isChanging);
-    for (const change of changes)
-      if (change.conn3x.effect === "kept" && change.conn3x.keeps !== "shared")
-        kept.add(change.change.before?.path);
-    if (!(await run("apply", "saved.plan")))
-      return fail("G3 the apply fails after a valid plan", types(changing));
-    const listed = changing.flatMap(listPaths);
-    const unlisted = listChangedPaths(before, snapshot()).filter((path) => !listed.includes(path));
-    if (unlisted.length > 0) return fail("G3 the plan omits a changed file", unlisted);
-    if (steps === undefined) break;
-    const pending = (await plan())?.filter(isChanging);
-    if (pending === undefined) return fail("G1 the next plan fails", types(changes));
-    if (pending.length > 0) return fail("G1 the next plan is not empty", types(pending));
+  constructor(stage: Stage, product: Product, first: Snapshot) {
+    this.stage = stage;
+    this.product = product;
+    this.first = first;
+    this.latest = first;
   }
-  const left = listChangedPaths(first, snapshot()).filter((path) => !kept.has(path));
-  return left.length > 0 ? fail("G4 a file differs after the destroy", left) : undefined;
+
+  async play(story: Story): Promise<void> {
+    let { steps } = story;
+    await this.converge(steps);
+    for (const event of story.events) {
+      this.transcript += `\n# ${JSON.stringify(event)}\n`;
+      steps = applyEvent(steps, event);
+      if (event.type === "manual") await this.changeByHand(event.script);
+      if (event.type === "fail")
+        await this.interrupt(steps.toSpliced(event.index % (steps.length + 1), 0, failingStep), false);
+      if (event.type === "kill") await this.interrupt(steps, true);
+      if (event.type === "destroy" || (event.type === "manual" && event.thenDestroy)) await this.destroy();
+      else await this.converge(steps);
+    }
+    await this.destroy();
+  }
+
+  /** Records a Violation, and rethrows any other error. */
+  record(error: unknown): void {
+    if (!(error instanceof Violation)) throw error;
+    this.transcript += `# ${error.message}\n${JSON.stringify(error.evidence ?? null, null, 2)}\n`;
+    if (!this.violations.some(({ message }) => message === error.message)) this.violations.push(error);
+  }
+
+  private get errorSummary(): string {
+    return /^\W*Error: (.*)/m.exec(this.output)?.[1]?.slice(0, 80) ?? "no error message";
+  }
+
+  private async run(...args: string[]): Promise<boolean> {
+    const { status, output } = await this.product.run(args);
+    this.output = output;
+    this.transcript += `$ conn3x ${args.join(" ")}\n${output}`;
+    return status === 0;
+  }
+
+  private configure(steps: readonly Step[]): void {
+    const text = renderCircuit(steps, this.stage.host, this.stage.keyFile);
+    writeFileSync("main.circuit.hcl", text);
+    this.transcript += text;
+  }
+
+  private async plan(...args: string[]): Promise<readonly PlannedChange[] | undefined> {
+    if (!(await this.run("plan", "-plan-json=plan.json", ...args))) return undefined;
+    return JSON.parse(readFileSync("plan.json", "utf8")).resource_changes ?? [];
+  }
+
+  /** Returns the differences since the previous call. */
+  private async observe(): Promise<readonly Difference[]> {
+    const before = this.latest;
+    this.latest = await this.stage.snapshot();
+    return compareSnapshots(this.stage.inspector, before, this.latest);
+  }
+
+  private async changeByHand(script: string): Promise<void> {
+    await this.stage.host.exec(`cd /srv/story; ${script}`);
+    for (const { key, after } of await this.observe()) this.manualChanges[key] = after;
+  }
+
+  private async interrupt(steps: readonly Step[], kills: boolean): Promise<void> {
+    this.configure(steps);
+    const plan = await this.plan("-out=saved.plan");
+    if (plan === undefined) return;
+    this.kept.push(...plan.filter(keepsObject));
+    this.mayHavePendingHandler = true;
+    if (kills) {
+      const { inspector, host } = this.stage;
+      const before = await inspector.changes();
+      const hasChanged = async () => !isDeepStrictEqual(await inspector.changes(), before);
+      await this.product.runAndKill(["apply", "saved.plan"], hasChanged);
+      await host.exec(awaitLogout);
+    } else await this.run("apply", "saved.plan");
+    await this.observe();
+  }
+
+  /** Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused. */
+  private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[]> {
+    const hasWarning = /Warning: /.test(this.output);
+    this.kept.push(...plan.filter(keepsObject));
+    const hasSucceeded = await this.run("apply", "saved.plan");
+    const differences = await this.observe();
+    if (differences.length > 0 && !(await this.stage.canLogIn())) {
+      const rule = hasWarning ? "G5 a lockout is not rolled back" : "G5 a new login fails without a warning";
+      throw new Violation(rule, plan.filter(modifiesHost).map(getKind));
+    }
+    if (!hasSucceeded) {
+      const name = /with story \/ (\w+)/.exec(this.output)?.[1];
+      const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";
+      throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
+    }
+    try {
+      checkPlanIsComplete(plan, differences);
+    } catch (error) {
+      this.record(error);
+    }
+    checkManualFilesSurvive(plan, differences, this.manualChanges);
+    return differences;
+  }
+
+  private async converge(steps: readonly Step[]): Promise<void> {
+    this.configure(steps);
+    const plan = await this.plan("-out=saved.plan");
+    if (plan === undefined) {
+      this.rejections.push(this.errorSummary);
+      this.mayHavePendingHandler = true;
+      const changed = (await this.observe()).map(({ key }) => key);
+      if (changed.length > 0) throw new Violation("G1 a rejected plan changes the host", changed);
+      return;
+    }
+    const isSameHandler = isDeepStrictEqual(
+      ...([steps, this.steps].map(listNotifiers) as [unknown, unknown]),
+    );
+    this.steps = steps;
+    const differences = await this.apply(plan);
+    if (steps.some((step) => step.notifies)) {
+      const hasRun = (await this.stage.host.exec(`rm ${handlerMarker}`)).status === 0;
+      if (hasRun && differences.length === 0 && isSameHandler && !this.mayHavePendingHandler)
+        throw new Violation("G3 a handler runs without a change", listNotifiers(steps));
+    }
+    this.mayHavePendingHandler = false;
+    const pending = (await this.plan())?.filter(modifiesHost);
+    if (pending === undefined) throw new Violation("G1 the next plan fails", [this.errorSummary]);
+    if (pending.length > 0) throw new Violation("G1 the next plan is not empty", pending.map(getKind));
+    // G2 allows a plan to name the object that overrides a value.
+    if (!/Warning: .*overrid/i.test(this.output))
+      await checkEffect(this.stage.host, this.stage.inspector, steps);
+    this.applied++;
+  }
+
+  private async destroy(): Promise<void> {
+    // A destroy also validates the configuration, so it gets the last one that was accepted.
+    this.configure(this.steps);
+    const plan = await this.plan("-out=saved.plan", "-destroy");
+    if (plan === undefined) throw new Violation("G4 the destroy plan fails", [this.errorSummary]);
+    await this.apply(plan);
+    const left = (await compareSnapshots(this.stage.inspector, this.first, this.latest)).filter(
+      (difference) => !(difference.key in this.manualChanges) && !this.isKept(difference),
+    );
+    if (left.length > 0)
+      throw new Violation(
+        "G4 the host differs after the destroy",
+        left.map(({ key }) => key),
+        left,
+      );
+  }
+
+  /** Returns whether a difference belongs to a kept object, or is the directory of a manually created file. */
+  private isKept(difference: Difference): boolean {
+    const containsManualFile = Object.keys(this.manualChanges).some((key) =>
+      key.startsWith(`${difference.key}/`),
+    );
+    return (
+      (containsManualFile && difference.before === "absent") ||
+      this.kept.some((change) => explainsLeftover(change, difference))
+    );
+  }
+}
+
+const listNotifiers = (steps: readonly Step[]): readonly string[] =>
+  steps.filter((step) => step.notifies && step.when !== false).map((step) => `${step.kind} ${step.name}`);
+
+/** Runs a story in the working directory. */
+export async function runStory(story: Story, product: Product, stage: Stage): Promise<StoryResult> {
+  const theme = themes.find(({ name }) => name === story.theme);
+  if (theme === undefined) throw new Error(`The theme "${story.theme}" does not exist.`);
+  await stage.enter(theme);
+  await stage.host.must(`set -e; rm -f ${handlerMarker}; cd /srv/story\n${story.setup ?? ""}`);
+  for (const file of readdirSync(".")) if (file.includes("terraform")) rmSync(file, { recursive: true });
+  const run = new StoryRun(stage, product, await stage.snapshot());
+  await run.play(story).catch((error: unknown) => run.record(error));
+  return run;
 }

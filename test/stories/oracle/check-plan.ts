@@ -1,0 +1,78 @@
+/** @module Compares a plan with the differences that its apply caused (G3 and G4). */
+import { covers, getKind, modifiesHost, type PlannedChange } from "./planned-change.ts";
+import type { Difference, Snapshot } from "./snapshot.ts";
+import { Violation } from "./violation.ts";
+
+const editKinds = ["block", "ini", "json_value", "line", "replace", "toml_value", "yaml_value"];
+/** The kinds that only read the host, or whose scripts can do anything. */
+const exemptKinds = ["assert", "command", "command_action", "custom", "custom_facts", "wait_for"];
+
+/** Conn3x's own records are not part of a plan. A destroy must still remove them. */
+const isRecord = (key: string): boolean => /^\/var\/lib\/conn3x(\/|$)/.test(key);
+const listLines = (state: string): readonly string[] => state.split("\n").slice(1);
+const hasSetId = (state: string): boolean => /^10[2-7]\d{3} /.test(state);
+
+/** Checks that the changes that cover a difference show the lines and privileges that it removes. */
+function checkDetails(difference: Difference, causes: readonly PlannedChange[]): void {
+  const { key, before, after } = difference;
+  const text = JSON.stringify(causes);
+  const kinds = causes.map(getKind);
+  const setsMode = causes.some(({ change }) => change.after?.path === key && change.after.mode);
+  if (hasSetId(before) && after !== "absent" && !hasSetId(after) && !setsMode && !/set-?[ug]id/i.test(text))
+    throw new Violation("G3 the plan omits the loss of a setuid bit", kinds, difference);
+  const isHidden = causes.some(({ conn3x }) => conn3x.file_diffs?.some((diff) => diff.hidden));
+  if (!key.startsWith("/") || isHidden || !kinds.every((kind) => editKinds.includes(kind))) return;
+  const remaining = new Set(["", ...listLines(after)]);
+  const omitted = listLines(before).filter(
+    (line) => !remaining.has(line) && !text.includes(JSON.stringify(line).slice(1, -1)),
+  );
+  if (omitted.length > 0) throw new Violation("G3 the plan omits a removed line", kinds, omitted);
+}
+
+/** Throws a Violation if the plan omits a difference, or shows a change that caused none. */
+export function checkPlanIsComplete(
+  plan: readonly PlannedChange[],
+  differences: readonly Difference[],
+): void {
+  const changes = plan.filter(modifiesHost);
+  for (const difference of differences.filter(({ key }) => !isRecord(key))) {
+    const causes = changes.filter((change) => covers(change, difference));
+    if (causes.length === 0) throw new Violation("G3 the plan omits a change", [difference.key], difference);
+    checkDetails(difference, causes);
+  }
+  const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
+  const idle = changes.filter(
+    (change) =>
+      !exemptKinds.includes(getKind(change)) &&
+      !differences.some((difference) => covers(change, difference)) &&
+      // Snapshots cannot show two changes of one object that cancel each other out.
+      !changes.some((other) => other !== change && getObject(other) === getObject(change)),
+  );
+  const subjects = idle.map((change) => `${getKind(change)} ${change.conn3x.effect}`);
+  if (idle.length > 0)
+    throw new Violation(
+      "G3 the plan shows a change that is not made",
+      subjects,
+      idle.map(({ conn3x }) => conn3x),
+    );
+}
+
+/** Throws a Violation if removing a directory deleted a manually written file, and the plan reported no data loss. */
+export function checkManualFilesSurvive(
+  plan: readonly PlannedChange[],
+  differences: readonly Difference[],
+  manualChanges: Snapshot,
+): void {
+  for (const difference of differences) {
+    const { key, before, after } = difference;
+    if (after !== "absent" || manualChanges[key] !== before) continue;
+    const causes = plan.filter((change) => modifiesHost(change) && covers(change, difference));
+    const isSilent = ({ change, conn3x }: PlannedChange): boolean =>
+      conn3x.effect === "removed" &&
+      key.startsWith(`${change.before?.path}/`) &&
+      !conn3x.data_loss &&
+      !conn3x.besides;
+    if (causes.every(isSilent))
+      throw new Violation("G4 a removal silently deletes a manual change", causes.map(getKind), difference);
+  }
+}

@@ -1,0 +1,108 @@
+/** @module Interprets the entries of a JSON plan, and relates them to the keys of a snapshot. */
+import type { Settings } from "../story.ts";
+import type { Difference } from "./snapshot.ts";
+
+/** The fields of the JSON plan's `resource_changes` that the checks read. */
+export interface PlannedChange {
+  readonly type: string;
+  readonly change: Readonly<Record<"before" | "after", Settings | null>>;
+  readonly conn3x: {
+    readonly effect: string;
+    readonly keeps?: string;
+    readonly data_loss?: unknown;
+    readonly besides?: readonly string[];
+    readonly file_diffs?: readonly { readonly hidden?: unknown }[];
+  };
+}
+
+/** Returns the step kind of a change. */
+export const getKind = ({ type }: PlannedChange): string => type.replace("conn3x_", "");
+
+/** Returns whether the plan states that a change modifies the host. */
+export const modifiesHost = ({ conn3x }: PlannedChange): boolean =>
+  ["new", "taken_over", "updated", "replaced", "removed", "runs"].includes(conn3x.effect);
+
+/** Returns whether an object stays on the host although no step declares it. Commands are never undone. */
+export const keepsObject = ({ conn3x: { keeps, effect } }: PlannedChange): boolean =>
+  keeps !== "shared" &&
+  keeps !== "same_object" &&
+  (keeps !== undefined || ["kept", "forgotten", "runs"].includes(effect));
+
+const accountFiles = "/etc/(passwd|group|shadow|gshadow|subuid|subgid)";
+const unit = "unit:<name>.*|/etc/systemd/system/(.*/)?<name>.*|/etc/systemd/system/[^/]*\\.wants";
+const sshDirectory = "/home/<user>/\\.ssh";
+const tree = "<path>(/.*)?";
+
+/**
+ * The snapshot keys that an object of each kind consists of, as regular expressions. `<name>` stands for the value of
+ * a setting. The default is the object's `path`.
+ */
+const footprints: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    ["absent", "archive", "directory", "git", "python_environment", "tree"].map((kind) => [kind, tree]),
+  ),
+  alternatives: "<link>|/(etc|var/lib/dpkg)/alternatives/<name>",
+  authorized_key: `${sshDirectory}(/authorized_keys)?`,
+  certificate: "<path>|<key_path>",
+  command: "<creates>",
+  cron: "/etc/cron\\.d/.*<name>|/var/spool/cron/crontabs/<crontab>",
+  custom: "/srv/story/<name>",
+  debconf: "debconf",
+  divert: "<path>(\\.distrib)?|/var/lib/dpkg/diversions",
+  filesystem: "<device>",
+  firewall_rule: "nft|/etc/nftables.*|/etc/conn3x.*|/etc/systemd/system/.*(conn3x|nftables|\\.wants).*",
+  group: `group:<name>|${accountFiles}`,
+  hostname: "hostname|/etc/(hostname|hosts)",
+  hosts_entry: "/etc/hosts",
+  http_request: "/srv/story/items/item",
+  known_host: `${sshDirectory}(/known_hosts)?|/etc/ssh/ssh_known_hosts`,
+  limits: "/etc/security/limits\\.d/<name>\\.conf",
+  locale: "/etc/(locale\\.(gen|conf)|default/locale)|/usr/lib/locale/.*",
+  mount: "(mount:)?<path>|/etc/fstab",
+  mysql_database: "database:<name>",
+  mysql_grant: "grant:.*",
+  mysql_user: "role:<name>",
+  package: "package:.*|/var/lib/(dpkg|apt)/.*|/usr/(?!local/).*|/etc/conn3x-demo\\.conf",
+  postgresql_database: "database:<name>",
+  postgresql_grant: "grant:(<role>|default)",
+  postgresql_role: "role:<name>",
+  repository: "/etc/apt/.*/<name>\\..*",
+  service: unit,
+  ssh_config_option: `${sshDirectory}(/config)?`,
+  sshd: "sshd:.*|/etc/ssh/sshd_config\\.d/.*<name>\\.conf",
+  sudoers: "/etc/sudoers\\.d/.*<name>",
+  sysctl: "/etc/sysctl\\.d/(<file>|zz-conn3x\\.conf)",
+  systemd_unit: unit,
+  timer: unit,
+  timezone: "/etc/(localtime|timezone)",
+  user: `passwd:<name>|group:.*|${accountFiles}|(/home/<name>|<home>)(/.*)?|/var/mail/<name>`,
+};
+
+function coversKey(kind: string, settings: Settings, { key, before, after }: Difference): boolean {
+  const path = String(settings.path);
+  // Missing parent directories are created with an object and removed with it.
+  if (path.startsWith(`${key}/`) && [before, after].includes("absent")) return true;
+  if (key.startsWith("sshd:") && path.startsWith("/etc/ssh/sshd_config")) return true;
+  const pattern = (footprints[kind] ?? "<path>").replace(/<(\w+)>/g, (_, name) =>
+    String(settings[name] ?? "\0").replace(/[^\w/]/g, "\\$&"),
+  );
+  return new RegExp(`^(?:${pattern})$`).test(key);
+}
+
+/** Returns whether a difference belongs to the object of a change. */
+export const covers = (planned: PlannedChange, difference: Difference): boolean =>
+  [planned.change.before, planned.change.after].some(
+    (settings) => settings !== null && coversKey(getKind(planned), settings, difference),
+  );
+
+/**
+ * Returns whether a kept object explains a difference from the first snapshot. It does not if the plan keeps the
+ * object because it existed before Conn3x managed it, although it was absent at first.
+ */
+export function explainsLeftover(kept: PlannedChange, difference: Difference): boolean {
+  const { path, name } = kept.change.before ?? {};
+  const isObjectItself = difference.key === path || difference.key.endsWith(`:${name}`);
+  const isWrongReason =
+    kept.conn3x.keeps === "there_before" && isObjectItself && difference.before === "absent";
+  return covers(kept, difference) && !isWrongReason;
+}
