@@ -164,6 +164,32 @@ describeLab("PostgreSQL", () => {
     expect(await sql(`${access}; SELECT rolname FROM pg_roles WHERE rolname LIKE 'A%'`)).toBe("");
   }, 60_000);
 
+  test.each([
+    ["function", "PUBLIC", "EXECUTE", "SELECT 1", "f()", "RETURNS int RETURN 1"],
+    [
+      "table",
+      "pg_monitor",
+      "INSERT",
+      "ALTER DEFAULT PRIVILEGES GRANT INSERT ON TABLES TO pg_monitor",
+      "t",
+      "()",
+    ],
+  ])(
+    "revokes a database-wide default for each new %s in one schema",
+    async (type, role, privilege, setup, name, body) => {
+      const database = `new_${type}s`;
+      await sql(`CREATE DATABASE ${database}`);
+      await sql(`CREATE SCHEMA other; ${setup}`, database);
+      const revoke = { role, database, on: `future_${type}s`, privileges: [] };
+      const { decision } = await settled("postgresql_grant", revoke);
+      expect(JSON.stringify(decision)).toContain(`database-wide default ${privilege}`);
+      await sql(`CREATE ${type} public.${name} ${body}; CREATE ${type} other.${name} ${body}`, database);
+      const has = (schema: string) =>
+        `has_${type}_privilege('pg_monitor', '${schema}.${name}', '${privilege}')`;
+      expect(await sql(`SELECT ${has("public")}, ${has("other")}`, database)).toBe("f|t");
+    },
+  );
+
   const grant = { role: "pg_monitor", database: "postgres", on: "schema", privileges: ["USAGE"] };
   test.each<[string, PlainObject, string]>([
     ["role", { name: "a", member_of: ["pg_monitr"] }, 'Did you mean "pg_monitor"?'],

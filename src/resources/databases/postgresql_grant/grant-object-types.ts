@@ -24,6 +24,11 @@ export interface GrantObjectTypeDefinition {
    * grants on a single named object.
    */
   readonly names?: (grant: GrantObjectSelector) => string;
+  /**
+   * Returns a query for the `acl`, `owner`, `creator` and `target` of the default privileges that apply in every schema,
+   * including the built-in EXECUTE for PUBLIC. It is only defined for grants on future objects.
+   */
+  readonly databaseDefaults?: (grant: GrantObjectSelector) => string;
 }
 
 const buildSchemaOidQuery = (grant: GrantObjectSelector): string =>
@@ -66,6 +71,11 @@ function relationTargets(
   };
 }
 
+const buildCreatorCondition = ({ creator }: GrantObjectSelector): string =>
+  creator === null
+    ? "r.oid = (SELECT datdba FROM pg_database WHERE datname = current_database())"
+    : `rolname = ${quoteLiteral(creator)}`;
+
 /**
  * Defines a grant type such as `future_tables`, which uses ALTER DEFAULT PRIVILEGES to cover objects that are created
  * later.
@@ -78,15 +88,15 @@ const defaultPrivilegesTarget = (
   keyword: string,
 ): GrantObjectTypeDefinition => ({
   aclType,
+  databaseDefaults: (grant) =>
+    `SELECT coalesce(defaclacl, acldefault('${aclType}', r.oid)) AS acl, r.oid AS owner, rolname AS creator, '${keyword}' AS target
+FROM pg_roles r LEFT JOIN pg_default_acl ON defaclrole = r.oid AND defaclnamespace = 0 AND defaclobjtype = '${objectType}'
+WHERE ${buildCreatorCondition(grant)}`,
   objects(grant) {
-    const creator =
-      grant.creator === null
-        ? "r.oid = (SELECT datdba FROM pg_database WHERE datname = current_database())"
-        : `rolname = ${quoteLiteral(grant.creator)}`;
     return `SELECT defaclacl AS acl, r.oid AS owner, format('ALTER DEFAULT PRIVILEGES FOR ROLE %I IN SCHEMA %I ', rolname, nspname) AS prefix, '${keyword}' AS target
 FROM pg_roles r CROSS JOIN pg_namespace n
 LEFT JOIN pg_default_acl ON defaclrole = r.oid AND defaclnamespace = n.oid AND defaclobjtype = '${objectType}'
-WHERE ${creator} AND n.oid = ${buildSchemaOidQuery(grant)}`;
+WHERE ${buildCreatorCondition(grant)} AND n.oid = ${buildSchemaOidQuery(grant)}`;
   },
 });
 

@@ -7,6 +7,7 @@
  * - A privilege that is removed from the list stays granted.
  * - Tables that were created after the grant are not detected.
  * - Default privileges only cover objects created by the role that the tool connects as, so they have no effect.
+ * - Revoking default privileges in a schema has no effect if they are granted for the whole database.
  * - An owner loses the privileges on its own tables.
  *
  * See hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
@@ -57,6 +58,8 @@ interface GrantFacts extends PostgresqlServerFacts {
    * entries are listed only once.
    */
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
+  /** The role's default privileges for the whole database. PostgreSQL adds them to the defaults of each schema. */
+  readonly inherited?: readonly string[];
   /** The privileges that this server version supports for the selected type of object. */
   readonly all?: readonly string[];
   readonly schemas?: readonly string[];
@@ -109,8 +112,10 @@ export const postgresqlGrantKind = defineStep({
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => checkObjects(planned, facts),
+  plan: { sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) } },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
-  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [] }, facts),
+  // The step never grants database-wide defaults, so removing it does not revoke them.
+  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [] }, { ...facts, inherited: [] }),
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {
@@ -141,8 +146,11 @@ const granteeOid = (grant: GrantIdentity): string =>
 const buildFromClause = (grant: GrantIdentity): string =>
   `FROM (${targets[grant.on].objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
 
+const buildInheritedClause = (grant: GrantIdentity, defaults: string): string =>
+  `FROM (${defaults}) defaults, aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantee <> owner`;
+
 function buildGrantQuery(grant: GrantIdentity): string {
-  const { aclType, names, objects } = targets[grant.on];
+  const { aclType, names, objects, databaseDefaults } = targets[grant.on];
   // Only count privileges that the object's owner granted. Those are the ones that a superuser's GRANT and REVOKE
   // affect, because PostgreSQL runs them on behalf of the owner.
   const privileges = (condition: string) =>
@@ -152,6 +160,9 @@ function buildGrantQuery(grant: GrantIdentity): string {
     grant.database,
     selectJson({
       holdings: `ARRAY(SELECT DISTINCT ${holding} ${buildFromClause(grant)} ORDER BY 1)`,
+      ...(databaseDefaults && {
+        inherited: `ARRAY(SELECT privilege_type ${buildInheritedClause(grant, databaseDefaults(grant))} ORDER BY 1)`,
+      }),
       all: `ARRAY(SELECT DISTINCT privilege_type FROM aclexplode(acldefault('${aclType}', 10)) ORDER BY 1)`,
       schemas: "ARRAY(SELECT nspname FROM pg_namespace)",
       ...(names && { names: `CASE WHEN NOT EXISTS (${objects(grant)}) THEN ARRAY(${names(grant)}) END` }),
@@ -176,6 +187,39 @@ const getDesiredPrivileges = (
   { all = [] }: GrantFacts,
 ) => expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
 
+/** Returns the database-wide default privileges that new objects would receive although the step does not list them. */
+const findUnwantedDefaults = (
+  grant: Pick<Planned<GrantSettings>, "privileges">,
+  facts: GrantFacts,
+): readonly string[] =>
+  Array.isArray(grant.privileges)
+    ? subtractNames(facts.inherited ?? [], getDesiredPrivileges(grant, facts))
+    : [];
+
+const describeSideEffects = (grant: Planned<GrantSettings>, facts: GrantFacts): readonly string[] =>
+  findUnwantedDefaults(grant, facts).map(
+    (privilege) =>
+      `replaces the database-wide default ${privilege} with a default in each other schema, so schemas that are created later do not have it`,
+  );
+
+/**
+ * Returns the statements that move default privileges from the database to all of its other schemas. A schema's
+ * defaults can only add to those of the database (see ALTER DEFAULT PRIVILEGES in the PostgreSQL manual).
+ */
+function narrowDefaults(
+  grant: GrantIdentity,
+  grantee: string,
+  privileges: readonly string[],
+): readonly string[] {
+  const defaults = targets[grant.on].databaseDefaults?.(grant);
+  if (defaults === undefined || privileges.length === 0) return [];
+  const from = `FROM (SELECT * ${buildInheritedClause(grant, defaults)} AND privilege_type IN (${privileges.map(quoteLiteral).join(", ")})) unwanted`;
+  return [
+    `SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %I IN SCHEMA %I GRANT %s ON %s TO %s %s', creator, nspname, privilege_type, target, ${quoteLiteral(grantee)}, CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END) ${from}, pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', ${quoteLiteral(grant.schema)}) \\gexec`,
+    `SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %I REVOKE %s ON %s FROM %s', creator, privilege_type, target, ${quoteLiteral(grantee)}) ${from} \\gexec`,
+  ];
+}
+
 const hasGrantOptionDrift = (
   { grant_option: option }: { readonly grant_option: boolean },
   { holdings = [] }: GrantFacts,
@@ -187,8 +231,11 @@ const hasGrantOptionDrift = (
  */
 function readValues(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
   const desired = getDesiredPrivileges(grant, facts);
+  const unwanted = findUnwantedDefaults(grant, facts);
   return {
-    privileges: facts.holdings?.find(({ held }) => !isSameSet(held, desired))?.held,
+    privileges: facts.holdings
+      ?.map(({ held }) => [...new Set([...held, ...unwanted])])
+      .find((held) => !isSameSet(held, desired)),
     grant_option: hasGrantOptionDrift(grant, facts) ? !grant.grant_option : undefined,
   };
 }
@@ -236,6 +283,7 @@ function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): rea
           `SELECT prefix || '${verb} ${privileges.join(", ")} ON ' || target || ${quoteLiteral(` ${end}`)} ${buildFromClause(grant)} \\gexec`,
         ];
   const statements = [
+    ...narrowDefaults(grant, grantee, desired ? subtractNames(facts.inherited ?? [], desired) : []),
     ...onEach(
       "GRANT",
       subtractNames(desired ?? heldOnAll, withGrantOption && differs ? [] : heldOnAll),
