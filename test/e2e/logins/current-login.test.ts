@@ -130,7 +130,6 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     [{ AllowUsers: "nobody" }, "openssh", "would lock Conn3x out"],
     [{ ForceCommand: "/bin/true" }, "ssh2", "would lock Conn3x out"],
     [{ ListenAddress: "192.0.2.1" }, "ssh2", "could not change the sshd settings"],
-    [{ AuthorizedKeysCommand: "/bin/true" }, "ssh2", "without AuthorizedKeysCommandUser"],
   ])("rolls back the sshd settings %j (%s)", async (settings, transport, reason) => {
     const before = await sh(sshdFiles);
     const failure = problem(await apply("sshd", { name: "a", settings, ssh: ssh({ transport }) }));

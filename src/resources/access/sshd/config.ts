@@ -57,7 +57,8 @@ function takeUntilMatchBlock(options: readonly SshdOptionWithLocation[]): readon
   return match < 0 ? options : options.slice(0, match);
 }
 
-const includesDropIns = ({ keyword, value }: OpensshOption): boolean =>
+/** Checks whether an option is the `Include` line for the drop-in directory. */
+export const includesDropIns = ({ keyword, value }: OpensshOption): boolean =>
   keyword === "include" && /(^|[\s"]|\/etc\/ssh\/)sshd_config\.d\/\*/.test(value);
 
 /**
@@ -93,27 +94,6 @@ export function withDropIn(files: SshdConfigLinesByPath, dropIn: SshdDropInSetti
   return after.set(getDropInPath(dropIn), lines);
 }
 
-/** Matches the keywords whose values accumulate when they are repeated. */
-const repeatableKeywords =
-  /^(acceptenv|(allow|deny)(users|groups)|hostcertificate|hostkey|listenaddress|port|subsystem)$/;
-
-/**
- * Finds the options in other sshd configuration files that override the settings in `file`. An option overrides a
- * setting if sshd reads it first and it has a different value.
- */
-export const findOverridingOptions = (
-  files: SshdConfigLinesByPath,
-  file: string,
-): readonly SshdOptionWithLocation[] =>
-  [...collectGlobalOptions(files)].flatMap(([keyword, options]) => {
-    const optionInFile = options.find((option) => option.file === file);
-    return optionInFile === undefined ||
-      repeatableKeywords.test(keyword) ||
-      optionInFile.value === options[0]!.value
-      ? []
-      : [options[0]!];
-  });
-
 export function getListeningPorts(files: SshdConfigLinesByPath): readonly number[] {
   const options = collectGlobalOptions(files);
   const ports = options.get("port")?.map(({ value }) => Number.parseInt(value, 10)) ?? [22];
@@ -127,16 +107,19 @@ export function getListeningPorts(files: SshdConfigLinesByPath): readonly number
 /**
  * Returns the values of `settings` and `match` that are in effect on the host. If a value is equivalent to the
  * configured one, the configured spelling is returned to avoid a spurious diff.
+ *
+ * @param overrides the options of the drop-in that have no effect, each with the option that sshd uses instead
  */
 export function readConfig(
   files: SshdConfigLinesByPath,
   dropIn: SshdDropInSettings,
+  overrides: readonly { readonly option: OpensshOption; readonly winner: OpensshOption }[],
 ): PartialValues<SshdSettings> {
   const file = getDropInPath(dropIn);
   if (lacksInclude(files)) return { settings: {} };
   const options = parseFileOptions(files, file);
   const match = options[0]?.keyword === "match" ? options[0].value : null;
-  const winners = new Map(findOverridingOptions(files, file).map((option) => [option.keyword, [option]]));
+  const winners = new Map(overrides.map(({ option, winner }) => [option.keyword, [winner]]));
   const declared = new Map(listSettings(dropIn).map((entry) => [entry[0].toLowerCase(), entry]));
   const settings = [...groupBy(options.slice(match === null ? 0 : 1), ({ keyword }) => keyword)].map(
     ([keyword, optionsInFile]) => {

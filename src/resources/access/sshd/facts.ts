@@ -23,12 +23,20 @@ import {
   script,
 } from "../../framework/index.ts";
 import { buildConfigCheckScript, parseConfigErrors } from "../shared/openssh/config-line.ts";
-import { renderConfig, type SshdConfigLinesByPath } from "./config.ts";
+import { getDropInPath, renderConfig, type SshdConfigLinesByPath } from "./config.ts";
 import configQuery from "./facts.sh";
 import type { SshdSettings } from "./schema.ts";
+import { buildSimulationScript, parseSimulation } from "./simulation.ts";
+import { buildTraceScript, parseTrace, type SshdTrace, traceArguments } from "./trace.ts";
 
 export interface SshdFacts {
   readonly files: SshdConfigLinesByPath;
+  /** The path of the step's drop-in file. */
+  readonly dropInPath: string;
+  /** How sshd reads the current configuration. */
+  readonly trace: SshdTrace;
+  /** How sshd would read the configuration with the desired drop-in. It is only fetched before a change. */
+  readonly simulation?: SshdTrace;
   /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
   readonly isChangeUnconfirmed?: boolean;
@@ -45,30 +53,37 @@ export interface SshdFacts {
 
 export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
   hidesResponse: true,
-  subject: () => "sshd",
+  subject: getDropInPath,
   buildScript: (_, isApplying) =>
-    buildSectionsScript(buildUnconfirmedChangeScript(isApplying), raw(configQuery)),
-  parse(stdout) {
+    buildSectionsScript(
+      buildUnconfirmedChangeScript(isApplying),
+      raw(configQuery),
+      script`c3x_section trace; ${buildTraceScript(script`sshd ${traceArguments.split(" ")}`)}`,
+    ),
+  parse(stdout, dropInPaths) {
     const sections = parseSections(stdout);
     const [unreadable] = sections.lines("unreadable");
     if (unreadable !== undefined)
-      return [
-        { state: "unreadable", why: `depends on ${unreadable}, which only root can read. Set become = true` },
-      ];
+      return dropInPaths.map(() => ({
+        state: "unreadable",
+        why: `depends on ${unreadable}, which only root can read. Set become = true`,
+      }));
     const paths = sections.names.filter((name) => name.startsWith("/"));
     const files = new Map(paths.map((path) => [path, sections.lines(path)]));
     const facts = {
       files,
+      trace: parseTrace(sections.lines("trace")),
       hasFixedSocket: sections.has("socket"),
       isChangeUnconfirmed: hasUnconfirmedChange(sections),
     };
-    return [{ state: "present", facts }];
+    return dropInPaths.map((dropInPath) => ({ state: "present", facts: { ...facts, dropInPath } }));
   },
 };
 
 export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
-  buildProbe({ settings, purpose }) {
-    if (!isPlanRead(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
+  buildProbe({ settings, facts, purpose }) {
+    const precedesChange = isPlanRead(purpose) || purpose === "act";
+    if (!precedesChange || knownSettings(settings, ["settings", "match"]) === null) return undefined;
     const checkScript = buildConfigCheckScript(
       renderConfig(settings)?.join("\n") ?? "",
       script`sshd -T -f /dev/stdin`,
@@ -80,6 +95,7 @@ export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
         buildAccountsScript([], []),
         connectionScript,
         script`c3x_section verdict; ${checkScript}`,
+        script`c3x_section simulation; ${buildSimulationScript(facts.files, settings)}`,
       ),
     };
   },
@@ -88,6 +104,7 @@ export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
     const configError = parseConfigErrors(sections.get("verdict") ?? "");
     return {
       ...facts,
+      simulation: parseSimulation(sections.lines("simulation"), facts.files, facts.dropInPath),
       plan: { database: parseAccounts(sections), connection: parseConnection(sections), configError },
     };
   },

@@ -2,18 +2,28 @@ import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
+import type { SshdFacts } from "./facts.ts";
 import { sshdKind } from "./sshd.ts";
 
 const [main, dropIn] = ["/etc/ssh/sshd_config", "/etc/ssh/sshd_config.d/00-keys.conf"];
 const include = "Include /etc/ssh/sshd_config.d/*.conf";
 const step = testObject(sshdKind, { name: "keys", settings: { PasswordAuthentication: "false" } });
 const applied = { [main]: [include], [dropIn]: ["PasswordAuthentication no"] };
-const overridden = { ...applied, [main]: ["PasswordAuthentication yes", include] };
+const overridden = {
+  ...applied,
+  [main]: ["PasswordAuthentication yes", include],
+  trace: [
+    `debug3: ${main}:1 setting PasswordAuthentication yes`,
+    `debug3: ${dropIn}:1 setting PasswordAuthentication no`,
+    "exit 0",
+  ],
+};
 
 function read(files: Record<string, readonly string[]>) {
-  const [found] = sshdKind.facts.parse(encodeResponse(files), ["sshd"]);
+  const [found] = sshdKind.facts.parse(encodeResponse(files), [dropIn]);
   if (found?.state !== "present") throw new Error("The configuration was not parsed.");
-  return found;
+  const facts = found.facts as SshdFacts;
+  return { ...found, facts: { ...facts, simulation: facts.trace } };
 }
 
 const actions = (operations: readonly Operation[]) =>

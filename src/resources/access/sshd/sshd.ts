@@ -10,6 +10,7 @@ import {
   type Diagnostic,
   defineStep,
   errorAt,
+  excerpt,
   listUserGroups,
   lockoutWarning,
   markPersistent,
@@ -24,7 +25,6 @@ import {
 } from "../../framework/index.ts";
 import {
   collectGlobalOptions,
-  findOverridingOptions,
   getDropInPath,
   getListeningPorts,
   includeLine,
@@ -39,6 +39,7 @@ import {
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
 import { findBlockingKeywords } from "./lockout.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
+import { findOverrides, type SshdOverride } from "./trace.ts";
 import { buildUnconfirmedChange } from "./unconfirmed-change.ts";
 
 const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
@@ -73,7 +74,7 @@ export const sshdKind = defineStep({
     followUp: sshdFollowUp,
     exists: ({ settings, facts }) => facts.files.has(getDropInPath(settings)),
     isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
-    values: ({ settings, facts }) => readConfig(facts.files, settings),
+    values: ({ settings, facts }) => readEffectiveConfig(facts, settings),
     differences: {
       settings: ({ host }) =>
         host !== undefined && lacksInclude(host.facts.files)
@@ -106,25 +107,55 @@ function applyDropIn(desired: SshdDropInSettings, facts: SshdFacts): readonly Op
   const { files } = facts;
   const after = withDropIn(files, desired);
   const isUpToDate = after.has(file)
-    ? isDeepStrictEqual(readConfig(files, desired), { match: desired.match, settings: desired.settings })
+    ? isDeepStrictEqual(readEffectiveConfig(facts, desired), {
+        match: desired.match,
+        settings: desired.settings,
+      })
     : !files.has(file);
   if (isUpToDate) return [];
-  const problem = checkTakesEffect(file, facts, after);
+  const problem = (after.has(file) ? checkServer(facts) : undefined) ?? checkTakesEffect(file, facts, after);
   return [problem ? asRefusal(problem) : buildUnconfirmedChange(file, files, after)];
+}
+
+const readEffectiveConfig = ({ files, trace }: SshdFacts, dropIn: SshdDropInSettings) =>
+  readConfig(files, dropIn, findOverrides(trace, getDropInPath(dropIn)));
+
+/** Returns an error if the host has no sshd, or if sshd rejects its configuration together with the drop-in. */
+function checkServer({ trace, simulation }: SshdFacts): Diagnostic | undefined {
+  if (!trace.isInstalled)
+    return errorAt(
+      "settings",
+      "sshd-not-installed",
+      "OpenSSH server is not installed",
+      "The host has no sshd program. This step only configures OpenSSH, and other SSH servers such as Dropbear do not read its settings. Install the OpenSSH server in an earlier step, or skip this step on the host.",
+    );
+  if (simulation?.error === undefined) return undefined;
+  return errorAt(
+    "settings",
+    "sshd-settings-rejected",
+    "Invalid SSH server settings",
+    `sshd on the host rejected the settings together with the rest of its configuration: ${excerpt(simulation.error).replace(/\.$/, "")}. Change the settings, or correct the other configuration in an earlier step.`,
+  );
+}
+
+function describeOverride({ option, winner, isMatched }: SshdOverride): string {
+  if (winner.file === option.file)
+    return `The settings have several values for ${option.keyword}, but sshd uses only the first one. Keep one value, or put all values on one line if the keyword accepts a list.`;
+  const source = `${excerpt(winner.file)}:${winner.line} sets ${winner.keyword}`;
+  return isMatched
+    ? `${source} in a Match block that applies to every connection, which overrides ${option.file}. Remove that line, or narrow the Match block.`
+    : `${source} before ${option.file} does, and sshd uses the first value that it finds. Remove that line.`;
 }
 
 function checkTakesEffect(
   file: string,
-  { files, hasFixedSocket }: SshdFacts,
+  { files, hasFixedSocket, simulation }: SshdFacts,
   after: SshdConfigLinesByPath,
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
     errorAt("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
-  const [first] = findOverridingOptions(after, file);
-  if (first !== undefined)
-    return problem(
-      `${first.file}:${first.line} sets ${first.keyword} before ${file} does, and sshd uses the first value that it finds. Remove that line.`,
-    );
+  const [first] = simulation && after.has(file) ? findOverrides(simulation, file) : [];
+  if (first !== undefined) return problem(describeOverride(first));
   if (
     hasFixedSocket &&
     after.has(file) &&
@@ -150,6 +181,8 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
           `sshd on the host rejected the settings: ${plan.configError}`,
         );
   if (problem !== undefined) return [markPersistent(problem)];
+  const serverProblem = after.has(facts.dropInPath) ? checkServer(facts) : undefined;
+  if (serverProblem !== undefined) return [markPersistent(serverProblem)];
   if (context?.login === undefined) return [];
   return describeLockouts(context.login, plan, files, after).map((detail) =>
     lockoutWarning("settings", detail),

@@ -1,0 +1,71 @@
+/** Tests that the `sshd` kind agrees with the host's sshd about which settings are valid and in effect. */
+import { beforeAll, beforeEach, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createKindFixture } from "../kind-fixture.ts";
+
+describeLab("sshd", () => {
+  const { host, settled, driver, object, planProblems } = createKindFixture();
+  const edit = (script: string) => host().must(`cd /etc/ssh; ${script}`);
+  const append = (text: string) => `printf '${text}\\n' >>sshd_config`;
+  const step = {
+    name: "keys",
+    settings: { PasswordAuthentication: "false", KbdInteractiveAuthentication: "no" },
+  };
+
+  beforeAll(() => edit("cp sshd_config stock"));
+  beforeEach(async () => void (await edit("cp stock sshd_config; rm -f sshd_config.d/00-*")));
+
+  test.each([
+    [
+      append("Match all\\nPasswordAuthentication yes"),
+      /sshd_config:\d+ sets passwordauthentication in a Match/,
+    ],
+    [
+      append("Match User *\\nPasswordAuthentication yes"),
+      /sshd_config:\d+ sets passwordauthentication in a Match/,
+    ],
+    [append("Match Address 0.0.0.0/0\\nChallengeResponseAuthentication yes"), /sets challengeresponse/],
+    [
+      "echo PasswordAuthentication=yes >early; sed -i '1i Include early' sshd_config",
+      /ssh\/early:1 sets passw/,
+    ],
+  ])("reports drift and names the overriding line after %s", async (script, message) => {
+    const stored = await settled("sshd", step);
+    await edit(script);
+    expect(await edit("sshd -T -C user=plain,addr=10.1.1.1,host=a")).toMatch(
+      /^(password|kbdinteractive)authentication yes/m,
+    );
+    expect(Object.values(object(await driver("sshd").read(stored)).settings!)).toContain("yes");
+    expect(await planProblems("sshd", step)).toMatchObject([
+      { code: "sshd-setting-ineffective", detail: expect.stringMatching(message) },
+    ]);
+  });
+
+  test("accepts exceptions for particular connections, and equal values", async () => {
+    await edit(
+      append(
+        "Match User mail\\nPasswordAuthentication yes\\nMatch Address *,!10.0.0.0/8\\nPasswordAuthentication yes\\nMatch all\\nPasswordAuthentication NO",
+      ),
+    );
+    await settled("sshd", step);
+  });
+
+  test.each<[PlainObject, string]>([
+    [{ Subsystem: "sftp internal-sftp" }, "Subsystem 'sftp' already defined"],
+    [{ AuthorizedKeysCommand: "/bin/true" }, "without AuthorizedKeysCommandUser"],
+    [{ SetEnv: "A=1\nB=2" }, "several values for setenv"],
+  ])("rejects %j in the plan", async (settings, message) => {
+    expect(await planProblems("sshd", { name: "a", settings })).toMatchObject([
+      { severity: "error", detail: expect.stringContaining(message) },
+    ]);
+  });
+
+  test("reports a host without sshd", async ({ onTestFinished }) => {
+    // sshd executes itself for each connection, so the session must be open before the program is moved.
+    await planProblems("sshd", step);
+    onTestFinished(async () => void (await edit("mv /usr/sbin/sshd.moved /usr/sbin/sshd")));
+    await edit("mv /usr/sbin/sshd /usr/sbin/sshd.moved");
+    expect(await planProblems("sshd", step)).toMatchObject([{ code: "sshd-not-installed" }]);
+  });
+});
