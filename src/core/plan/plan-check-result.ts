@@ -43,8 +43,10 @@ export function getSideEffects(
   found: ReadResult<unknown>,
   object: PlainObject,
   removals: PlannedRemovals,
+  changes?: PlanContext["changes"],
 ): Pick<PlanCheckResult, "besides"> {
-  const besides = found.state === "present" ? kind.sideEffects?.(found.facts, object, removals) : undefined;
+  const besides =
+    found.state === "present" ? kind.sideEffects?.(found.facts, object, removals, changes) : undefined;
   return besides === undefined ? {} : { besides };
 }
 

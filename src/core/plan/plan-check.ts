@@ -21,6 +21,7 @@ import {
 } from "../../resources/framework/setting-diagnostics.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
@@ -106,12 +107,14 @@ export async function checkPlan(
     const stored = isNull(prior)
       ? undefined
       : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
+    const changes = isNew ? [] : toSettingChanges(decision.edits, kind.schema);
     const checked = [
       ...(warning === undefined ? [] : [warning]),
       ...withholdContents(
         kind,
         kind.planCheck?.(object, found, {
           ...(stored && { prior: stored }),
+          changes,
           removals: removals,
           hasOtherChanges: others,
           ...run,
@@ -122,7 +125,7 @@ export async function checkPlan(
     const advised = checked.map((one) => withPermissionAdvice(session.login, one));
     return {
       diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
-      ...getSideEffects(kind, found, object, removals),
+      ...getSideEffects(kind, found, object, removals, changes),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
       fileDiffs:

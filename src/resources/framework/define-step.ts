@@ -234,8 +234,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     needs: needs && ((object, localFiles) => needs({ ...requests.plan(object), localFiles })),
     sideEffects:
       sideEffects &&
-      ((facts, object, removals) => {
-        const effects = sideEffects({ ...requests.plan(object), facts, removals });
+      ((facts, object, removals, changes = []) => {
+        const effects = sideEffects({ ...requests.plan(object), facts, removals, changes });
         const isEmpty = effects === undefined || (effects.text.length === 0 && effects.removes === undefined);
         return isEmpty ? undefined : { removes: [], ...effects };
       }),

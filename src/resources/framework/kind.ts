@@ -232,6 +232,7 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
     facts: F,
     object: PlainObject,
     removals: PlannedRemovals,
+    changes?: PlanContext["changes"],
   ) => SideEffects | undefined;
   /**
    * Describes when a change destroys data, so that the plan can warn about it. Set it for resources such as databases

@@ -1,6 +1,7 @@
 /**
  * @module Types for the context that resource types receive during planning, and for the side effects that they report.
  */
+import type { SettingChange } from "../../revision/setting-change.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
@@ -60,6 +61,8 @@ export interface PlanContext {
    * explicitly.
    */
   readonly prior?: PlainObject;
+  /** The edits to the configuration since the last apply. Unlike `prior`, their old values do not include drift. */
+  readonly changes?: readonly SettingChange[];
   readonly removals: PlannedRemovals;
   /**
    * Whether other steps also change this host in the same run. If so, the data read during planning may be stale by the

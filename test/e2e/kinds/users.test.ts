@@ -173,6 +173,21 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       await made("user", { name: "mover", state: "absent", remove_home: true });
     });
 
+    test.each<[PlainObject, boolean]>([
+      [{}, true],
+      [{ system: true }, false],
+      [{ system: true, create_home: true, move_home: true }, true],
+    ])("with %j, changing the home creates it: %s", async (settings, isCreated) => {
+      await sh("rm -rf /home/roamer /srv/roaming");
+      const user = { name: "roamer", ...settings };
+      const first = await made("user", user);
+      await sh("rm -rf /home/roamer");
+      await made("user", { ...user, home: "/srv/roaming/roamer" }, first);
+      const owners = await sh("stat -c %U:%G ~roamer ~roamer/.profile 2>/dev/null; true");
+      await made("user", { name: "roamer", state: "absent" });
+      expect(owners).toBe(isCreated ? "roamer:roamer\nroamer:roamer" : "");
+    });
+
     test("a default home that another user prepared is refused", async ({ onTestFinished }) => {
       onTestFinished(async () => void (await sh("chmod 755 /home; rm -rf /home/early")));
       await sh("chmod 1777 /home; install -d -o plain /home/early");
@@ -345,6 +360,22 @@ END`);
       "2",
     );
   });
+
+  test.each<[PlainObject, PlainObject, string | undefined, string]>([
+    [{}, {}, "adm, mail", "leaver news"],
+    [{ append: true }, {}, "adm, mail", "leaver news"],
+    [{}, { groups: ["mail"], append: true }, "adm", "leaver mail news"],
+    [{}, { drift: { ignore: ["groups"] } }, undefined, "leaver adm mail news"],
+  ])(
+    "editing groups with %j to %j leaves only formerly listed groups",
+    async (before, after, shown, groups) => {
+      const first = await made("user", { name: "leaver", groups: ["adm", "mail"], ...before });
+      await sh("gpasswd -a leaver news");
+      const { decision } = await made("user", { name: "leaver", ...after }, await driver("user").read(first));
+      expect(await sh("id -Gn leaver; userdel -r leaver")).toBe(groups);
+      expect(/removes the user from ([^"]*)/.exec(JSON.stringify(decision))?.[1]).toBe(shown);
+    },
+  );
 
   test("append keeps other groups and removes only the groups that it added", async () => {
     await sh("usermod -G mail plain");

@@ -8,17 +8,18 @@ import {
   type Desired,
   isDesiredAbsent,
   type Operation,
+  type PlanContext,
   type Script,
-  type Stored,
   script,
 } from "../../framework/index.ts";
+import { createHome } from "../shared/accounts/account-files.ts";
 import {
   type AccountScriptBuilder,
   buildAccountOperations,
 } from "../shared/accounts/account-script-builder.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
-import { diffUserFields, diffUserGroups, hasAnyField } from "./differences.ts";
+import { diffUserFields, diffUserGroups, findHomeToCreate, hasAnyField } from "./differences.ts";
 import type { ShadowEntry, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
 import { parseExpiryDay, type UserSettings } from "./schema.ts";
@@ -27,7 +28,7 @@ import { parseExpiryDay, type UserSettings } from "./schema.ts";
 export function applyUser(
   desired: Desired<UserSettings>,
   facts: UserFacts,
-  prior?: Stored<UserSettings>,
+  changes?: PlanContext["changes"],
 ): readonly Operation[] {
   const { name } = desired;
   const problem = findUserProblem(desired, facts) ?? findMissingGroup(desired, facts);
@@ -48,7 +49,7 @@ export function applyUser(
       removesHome,
     );
   }
-  const { joining, leaving } = diffUserGroups(desired, facts, prior);
+  const { joining, leaving } = diffUserGroups(desired, facts, changes);
   const operations = [
     ...buildPasswdOperations(tools, desired, facts),
     ...buildAccountOperations(tools, `change the user ${name}`, [
@@ -85,13 +86,18 @@ function buildPasswdOperations(
   if (!hasAnyField(fields)) return [];
   const movesHome = fields.home !== undefined && desired.move_home === true;
   const walksHome = movesHome || fields.uid !== undefined || fields.gid !== undefined;
+  const newHome = findHomeToCreate(desired, facts);
+  const owner = `${fields.uid ?? facts.user.uid}:${fields.gid ?? facts.user.gid}`;
+  const creation = newHome === undefined ? [] : [createHome(newHome, owner)];
   return buildAccountOperations(
     tools,
     `change the user ${name}`,
     [
       ...checks,
-      ...(movesHome ? [requireUnsharedHome(facts.user, !facts.database.hasShadowUtils)] : []),
+      ...(movesHome ? [requireUnsharedHome(facts.user, !facts.database.hasShadowUtils)] : creation),
       tools.changeUser(facts.user, fields, movesHome),
+      // A move creates nothing if the old home directory is missing.
+      ...(movesHome ? creation : []),
     ],
     walksHome,
   );

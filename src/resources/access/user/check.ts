@@ -15,10 +15,15 @@ import {
   type PlanContext,
   type Planned,
   type Problems,
-  type Stored,
   warningAt,
 } from "../../framework/index.ts";
-import { diffUserFields, diffUserGroups, hasAnyField, isBlockedByProcesses } from "./differences.ts";
+import {
+  diffUserFields,
+  diffUserGroups,
+  findHomeToCreate,
+  hasAnyField,
+  isBlockedByProcesses,
+} from "./differences.ts";
 import type { UserFacts } from "./facts.ts";
 import { hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
@@ -65,12 +70,7 @@ export function findMissingGroup(
   );
 }
 
-export function checkUserPlan({
-  planned,
-  facts,
-  prior,
-  context,
-}: CheckRequest<UserSettings, UserFacts>): Problems {
+export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSettings, UserFacts>): Problems {
   // Running processes do not necessarily prevent a user from being destroyed, because the service that runs them may be
   // destroyed first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
@@ -81,7 +81,7 @@ export function checkUserPlan({
       : []),
     ...warnAboutMissingShell(planned, facts, context),
     ...(context && context.login?.user === planned.name
-      ? warnAboutLoginLockout(planned, facts, context, prior)
+      ? warnAboutLoginLockout(planned, facts, context)
       : []),
   ];
 }
@@ -101,11 +101,10 @@ function warnAboutMissingShell(
 function warnAboutLoginLockout(
   planned: Planned<UserSettings>,
   facts: UserFacts,
-  { login }: PlanContext,
-  prior: Stored<UserSettings> | undefined,
+  { login, changes }: PlanContext,
 ): readonly Diagnostic[] {
   const { shell } = diffUserFields(planned, facts);
-  const { leaving } = diffUserGroups(planned, facts, prior);
+  const { leaving } = diffUserGroups(planned, facts, changes);
   const hash = definiteValue(planned.password_hash);
   const usesPassword = login?.key === null || login?.sudo?.hasPassword === true;
   const losses: readonly (readonly [attribute: string, applies: boolean, text: string])[] = [
@@ -141,7 +140,11 @@ function warnAboutLoginLockout(
     .map(([attribute, , text]) => lockoutWarning(attribute, `Conn3x logs in as ${planned.name}, ${text}.`));
 }
 
-export function describeSideEffects(planned: Planned<UserSettings>, facts: UserFacts): readonly string[] {
+export function describeSideEffects(
+  planned: Planned<UserSettings>,
+  facts: UserFacts,
+  changes: PlanContext["changes"],
+): readonly string[] {
   const { user } = facts;
   if (user === undefined) return [];
   if (isDesiredAbsent(planned))
@@ -151,7 +154,7 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
   const { uid, home } = diffUserFields(planned, facts);
   // List the groups that the user will leave, because the plan diff does not show them if `groups` was previously
   // unset.
-  const { leaving } = diffUserGroups(planned, facts);
+  const { leaving } = diffUserGroups(planned, facts, changes);
   return [
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),
     ...(uid === undefined
@@ -162,5 +165,8 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
     ...(home === undefined
       ? []
       : [planned.move_home === true ? `moves ${user.home}` : `does not move ${user.home} (see move_home)`]),
+    ...(findHomeToCreate(planned, facts) === undefined
+      ? []
+      : [`creates ${home} from /etc/skel if it is missing`]),
   ];
 }

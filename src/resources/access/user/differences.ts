@@ -5,10 +5,13 @@
 import {
   type AccountDatabase,
   definiteValue,
+  getRootName,
   isDesiredAbsent,
+  isPlainObject,
   normalizeSlashes,
+  type Plain,
+  type PlanContext,
   type Planned,
-  type Stored,
   subtractStrings,
   type User,
 } from "../../framework/index.ts";
@@ -44,21 +47,29 @@ export function diffUserFields(
 export const hasAnyField = (fields: PasswdFields): boolean =>
   Object.values(fields).some((value) => value !== undefined);
 
+const ignoresGroups = ({ drift }: Planned<UserSettings> & { readonly drift?: Plain }): boolean =>
+  isPlainObject(drift) && Array.isArray(drift.ignore) && drift.ignore.includes("groups");
+
 /**
  * Returns the supplementary groups that the user must join and leave.
  *
- * @param prior the prior state. With `append`, the user leaves only the groups that were removed from `groups`.
+ * @param changes the edits to the configuration. With `append`, or if `groups` is no longer set, the user leaves only
+ *   the groups that these edits removed from `groups`.
  */
 export function diffUserGroups(
   planned: Planned<UserSettings>,
   { database }: ExistingUserAccount,
-  prior?: Stored<UserSettings>,
+  changes: PlanContext["changes"] = [],
 ) {
-  const [desiredGroups, append] = [definiteValue(planned.groups), definiteValue(planned.append)];
-  if (desiredGroups === undefined || append === undefined) return { joining: [], leaving: [] };
+  const desiredGroups = planned.groups === null ? [] : definiteValue(planned.groups);
+  const append = planned.groups === null || definiteValue(planned.append);
+  // Deleting `groups` while `drift.ignore` lists it hands the memberships over to another tool.
+  const isHandedOver = planned.groups === null && ignoresGroups(planned);
+  if (isHandedOver || desiredGroups === undefined || append === undefined)
+    return { joining: [], leaving: [] };
   const currentGroups = database.groupsOf(planned.name);
-  const appended = prior?.append ? (prior.groups ?? []) : [];
-  const managed = append ? currentGroups.filter((group) => appended.includes(group)) : currentGroups;
+  const formerGroups = changes.flatMap(({ path, before }) => (getRootName(path) === "groups" ? before : []));
+  const managed = append ? currentGroups.filter((group) => formerGroups.includes(group)) : currentGroups;
   return {
     joining: subtractStrings(desiredGroups, currentGroups),
     leaving: subtractStrings(managed, desiredGroups),
@@ -72,4 +83,21 @@ export function diffUserGroups(
 export function isBlockedByProcesses(planned: Planned<UserSettings>, account: ExistingUserAccount): boolean {
   const { uid, home } = diffUserFields(planned, account);
   return isDesiredAbsent(planned) || uid !== undefined || home !== undefined;
+}
+
+/** The UIDs of regular accounts, according to the defaults of UID_MIN and UID_MAX in login.defs(5). */
+const regularUids = { min: 1000, max: 60_000 };
+
+/**
+ * Returns the new home directory of an existing user if it must be created when it is missing. System accounts often
+ * have a placeholder such as `/nonexistent`, so they need an explicit `create_home`.
+ */
+export function findHomeToCreate(
+  planned: Planned<UserSettings>,
+  account: ExistingUserAccount,
+): string | undefined {
+  if (account.user === undefined) return undefined;
+  const { home, uid = account.user.uid } = diffUserFields(planned, account);
+  const isRegular = planned.system !== true && uid >= regularUids.min && uid <= regularUids.max;
+  return (planned.create_home ?? (isRegular && planned.allow_shared_home !== true)) ? home : undefined;
 }

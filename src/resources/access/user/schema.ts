@@ -82,7 +82,7 @@ export const userSettings = {
   groups: stringList({
     ...observedOptional,
     description:
-      "The supplementary groups of the user, which must already exist. The user is removed from all other supplementary groups unless `append` is set.",
+      "The supplementary groups of the user, which must already exist. The user is removed from all other supplementary groups unless `append` is set. If you delete this setting, the user is removed from the groups that it listed and stays in all others.",
     check: each(checkAccountName),
     equivalent: isSameSet,
   }),
@@ -143,7 +143,7 @@ export const userSettings = {
     "Whether a new user is assigned a UID from the range for system accounts. Defaults to `false`.",
   ),
   create_home: behaviourFlag(
-    "Whether to create the home directory of a new user from `/etc/skel`. Defaults to `true` unless `system` is set.",
+    "Whether to create the home directory of a new user from `/etc/skel`. Defaults to `true` unless `system` is set. When `home` changes, a missing directory is also created, with mode `0700`. In that case, the default is `true` only for a UID from 1000 to 60000 without `system` or `allow_shared_home`.",
   ),
   move_home: behaviourFlag(
     "Whether to move the existing home directory when `home` changes. On hosts without `usermod`, such as Alpine, the new path must be on the same file system. On hosts with `usermod`, the move fails if the directory contains a mount point. The move always fails if another account uses the directory. Defaults to `false`.",

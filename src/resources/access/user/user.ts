@@ -73,9 +73,9 @@ export const userKind = defineStep({
       ...requireAccounts(planned, "groups", "group"),
     ],
     check: checkUserPlan,
-    sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
+    sideEffects: ({ planned, facts, changes }) => ({ text: describeSideEffects(planned, facts, changes) }),
   },
-  apply: ({ desired, facts, prior }) => applyUser(desired, facts, prior),
+  apply: ({ desired, facts, changing }) => applyUser(desired, facts, changing?.changes),
   delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
   removal: {
     keepsByDefault: true,

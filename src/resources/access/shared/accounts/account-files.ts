@@ -113,7 +113,7 @@ ${work}
  * Returns a script that creates a home directory, and copies /etc/skel into it before changing its owner. Like useradd,
  * it leaves an existing directory unchanged.
  */
-const createHome = (home: string, owner: string): Script =>
+export const createHome = (home: string, owner: string): Script =>
   script`[ -e ${home} ] || ${runInHomeParent(
     home,
     true,
