@@ -405,11 +405,17 @@ END`);
   test.each([
     ["ln -s /root/.ssh .ssh", "symbolic link"],
     ["mkdir .ssh; ln -s /root/.ssh/authorized_keys .ssh/", "symbolic link"],
-    ["mkdir .ssh; mkfifo .ssh/authorized_keys", "not a regular file"],
   ])("refuses an authorized_keys file that the user prepared with %s", async (trick, reason) => {
     await sh(`useradd -m eve; su - eve -c 'rm -rf .ssh; ${trick}'`);
     expect(problem(await apply("authorized_key", { user: "eve", key: one }))).toContain(reason);
     expect(await cat("/root/.ssh/authorized_keys")).not.toContain(one);
+  });
+
+  test("the plan refuses an authorized_keys file that is a FIFO", async () => {
+    await sh("useradd -m piper; su - piper -c 'mkdir .ssh; mkfifo .ssh/authorized_keys'");
+    expect(await planProblems("authorized_key", { user: "piper", key: one })).toMatchObject([
+      { severity: "error", detail: expect.stringContaining("not a regular file") },
+    ]);
   });
 
   test("keeps a root-owned link and does not run a user's Match exec command", async () => {
