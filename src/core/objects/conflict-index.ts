@@ -12,6 +12,7 @@ import { valueKey } from "../../values/value-lookup-key.ts";
 import { findClaimConflicts, getClaimRoots } from "../claims/claim-conflicts.ts";
 import { findEditConflicts } from "../claims/edit-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
+import { findDeliveryConflicts } from "./delivery-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -59,14 +60,14 @@ export function createConflictIndex(): ObjectConflictDetector {
 
 /**
  * Returns two sets of index keys for an instance: `known` to store it under, and `lookupKeys` to find instances that may
- * conflict with it. A key stands for an object, a path, or a host that has a purged or recursively managed directory.
+ * conflict with it. A key stands for an object, a path, or a host that has a purged, copied or recursively managed directory.
  */
 function indexKeys(instance: PlannedInstance): {
   readonly known: readonly string[];
   readonly lookupKeys: readonly string[];
 } {
   const claims = getPathClaims(instance);
-  const searches = traversesDirectory(instance);
+  const searches = traversesDirectory(instance) || claims.some(({ entries }) => entries !== undefined);
   const hosts = [...new Set(claims.map(({ host }) => host))];
   const objects = [
     ...getIdentities(instance),
@@ -126,6 +127,7 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
     ...findContentConflicts(claims),
     ...findAttributeConflicts(claims),
     ...findPurgeConflicts(claims),
+    ...findDeliveryConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
   return direct.length > 0 ? direct : [...findClaimConflicts(instances), ...findEditConflicts(instances)];

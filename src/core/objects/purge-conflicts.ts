@@ -68,7 +68,7 @@ const toTraversalPath = (path: string, { path: real, written }: PathRequirement)
 
 function getTraversedDirectories(claim: PathRequirement): readonly RecursivelyManagedDirectory[] {
   const { type, planned } = claim.instance;
-  if (type.schema.attributes.managed === undefined) return [];
+  if (type.schema.attributes.managed === undefined || claim.fileType !== "directory") return [];
   const by = (["purge", "recurse"] as const).find((name) => knownSetting(planned, name) === true);
   if (by === undefined) return [];
   const setting = "exclude" in type.schema.attributes ? "exclude" : "keep";

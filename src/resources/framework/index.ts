@@ -126,6 +126,7 @@ export {
   hideValues,
   number,
   numberList,
+  type DeliveredEntry,
   type Occupant,
   type Occupies,
   ofType,

@@ -172,6 +172,24 @@ export interface Occupant<N extends string = string> {
   readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
+  /**
+   * Defined for steps that copy a known list of entries into this directory. Returns the entries by relative path. The
+   * result is empty while the list is unknown.
+   */
+  readonly entries?: () => ReadonlyMap<string, DeliveredEntry>;
+}
+
+/** A file, directory or link that a step copies into its directory. */
+export interface DeliveredEntry {
+  readonly fileType: "file" | "directory" | "link";
+  /** The permissions in octal, if the step enforces them. */
+  readonly mode?: string | undefined;
+  /** For a file, the SHA-256 of its content. */
+  readonly sha256?: string;
+  /** For a file, the path of its source on the controller. */
+  readonly localPath?: string;
+  /** For a symbolic link, its target. */
+  readonly leadsTo?: string;
 }
 
 /**

@@ -14,8 +14,9 @@ import {
   type ReadRequest,
 } from "../../framework/index.ts";
 import { quoteIfNeeded, sortAndTruncateNames } from "../directory/entries-to-fix-or-purge.ts";
+import type { TreeEntry } from "./entry.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
-import { getStoredEntries, parseManifest, type TreeEntry } from "./manifest.ts";
+import { getStoredEntries, parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export const getEntryType = ({ link, kind }: TreeEntryFacts): TreeEntry["type"] => (link ? "link" : kind);

@@ -15,23 +15,8 @@ import {
   type SettingsDiff,
 } from "../../framework/index.ts";
 import { quoteIfNeeded } from "../directory/entries-to-fix-or-purge.ts";
+import { parseEntry, type TreeEntry } from "./entry.ts";
 import type { TreeSettings } from "./schema.ts";
-
-export type TreeEntry =
-  | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
-  | { readonly type: "directory"; readonly mode: string | undefined }
-  | { readonly type: "link"; readonly target: string }
-  /** An entry with an unexpected file type. It can be found on a host, but is never part of the desired state. */
-  | { readonly type: "other" };
-
-function parseEntry(text: string): TreeEntry {
-  const [type, bits = "", sha256 = ""] = text.split(" ");
-  // If a refresh found drift, the type is followed by a description of the drift instead of a mode.
-  const mode = /^[0-7]+$/.test(bits) ? bits : undefined;
-  if (type === "file") return { type, mode, sha256 };
-  if (type === "directory") return { type, mode };
-  return type === "link" ? { type, target: text.slice("link ".length) } : { type: "other" };
-}
 
 type TreeFilesAttribute = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 

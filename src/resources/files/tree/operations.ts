@@ -37,8 +37,9 @@ import { createDirectory, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
 import { buildSearchScript } from "../directory/find-filters.ts";
 import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
+import type { TreeEntry } from "./entry.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
-import { listParents, parseManifest, type TreeEntry } from "./manifest.ts";
+import { listParents, parseManifest } from "./manifest.ts";
 import removeLeaves from "./remove-leaves.sh";
 import type { TreeSettings } from "./schema.ts";
 

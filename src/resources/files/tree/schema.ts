@@ -14,6 +14,7 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 import { directorySettings } from "../directory/schema.ts";
+import { listDeliveredEntries } from "./entry.ts";
 
 const { follow, managed, extra } = directorySettings;
 
@@ -26,10 +27,11 @@ const manifestSettingOptions = { optional: true, hostEffect: false } as const;
 export type TreeSettings = typeof treeSettings;
 
 export const treeSettings = {
-  path: absolutePath<"follow">((known) => ({
+  path: absolutePath<"follow" | "files" | "source">((known) => ({
     fileType: "directory",
     followsLinks: known("follow") === true,
     fills: true,
+    entries: () => listDeliveredEntries(known("files"), known("source")),
   })),
   source: string({
     required: true,

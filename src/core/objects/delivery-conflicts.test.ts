@@ -1,0 +1,92 @@
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { kinds } from "../../resources/index.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { createConflictIndex, findConflicts } from "./conflict-index.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
+
+const source = mkdtempSync(join(tmpdir(), "conn3x-delivery-"));
+afterAll(() => rmSync(source, { recursive: true }));
+mkdirSync(join(source, "d"));
+writeFileSync(join(source, "d/f"), "a=1\n");
+const sha256 = createHash("sha256").update("a=1\n").digest("hex");
+
+function instance(kind: string, settings: PlainObject, name = "other"): PlannedInstance {
+  const { schema } = kinds.get(`conn3x_${kind}`)!;
+  return {
+    type: { name: `conn3x_${kind}`, schema },
+    subject: { address: `conn3x_${kind}.${name}` },
+    planned: fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema)),
+    marks: [],
+  };
+}
+
+const files = { d: "directory 0755", "d/f": `file 0644 ${sha256}`, l: "link d/f" };
+const tree = (more: PlainObject = {}) =>
+  instance("tree", { path: "/t", source, files, owner: "app", ...more }, "site");
+const path = "/t/d/f";
+const [contents, attributes, types] = ["file-contents", "path-attributes", "path-types"].map(
+  (end) => `conflicting-${end}`,
+);
+
+test.each<[string, PlainObject, string | undefined]>([
+  ["line", { path, line: "b=2" }, contents],
+  ["line", { path, line: "a=1", state: "absent" }, contents],
+  ["line", { path, line: "a=1" }, undefined],
+  ["line", { path, line: "b=2", drift: { mode: "disabled" } }, undefined],
+  ["line", { path: "/t/d/own", line: "b=2" }, undefined],
+  ["line", { path: "/t/d", line: "b=2" }, types],
+  ["ini", { path, key: "a", value: "2" }, contents],
+  ["ini", { path, key: "a", value: "1" }, undefined],
+  ["block", { path, name: "b", content: "b" }, contents],
+  ["replace", { path, regexp: "1", replacement: "2" }, contents],
+  ["file", { path, content: "b", sha256: "0" }, contents],
+  ["file", { path, content: "a=1\n", sha256 }, undefined],
+  ["file", { path, content: "a=1\n", sha256, mode: "0600" }, attributes],
+  ["file", { path: "/t/l", content: "b" }, types],
+  ["download", { path, url: "https://example.com/f" }, contents],
+  ["permissions", { path, mode: "0600" }, attributes],
+  ["permissions", { path, mode: "u+x" }, attributes],
+  ["permissions", { path, mode: "o-w" }, undefined],
+  ["permissions", { path, mode: "644", group: "adm" }, undefined],
+  ["permissions", { path, owner: "web" }, attributes],
+  ["permissions", { path: "/t", mode: "0700" }, undefined],
+  ["directory", { path: "/t/d", mode: "0700" }, attributes],
+  ["directory", { path: "/t/d" }, undefined],
+  ["directory", { path }, types],
+  ["directory", { path: "/t/d", purge: true }, "purge-removes-managed-path"],
+  ["directory", { path: "/t/d", purge: true, keep: ["f"] }, undefined],
+  ["absent", { path }, types],
+  ["absent", { path: "/t/d" }, types],
+  ["absent", { path: "/t/own" }, undefined],
+  ["link", { path, target: "x" }, types],
+  ["link", { path: "/t/l", target: "x" }, contents],
+  ["link", { path: "/t/l", target: "d/f" }, undefined],
+  ["tree", { path: "/t/d", source, files: { f: "file 0644 0" } }, contents],
+  ["tree", { path: "/t/d", source, files: { g: "file 0644 0" } }, undefined],
+  ["tree", { path: "/t/d", source, files: { f: files["d/f"] }, purge: true }, undefined],
+])("a tree and a %s with %j result in %s", (kind, settings, code) => {
+  const other = instance(kind, settings);
+  const expected = code === undefined ? [] : [code];
+  expect(findConflicts([tree(), other]).map((problem) => problem.code)).toEqual(expected);
+  for (const order of [
+    [tree(), other],
+    [other, tree()],
+  ]) {
+    const index = createConflictIndex();
+    expect(order.flatMap((one) => index.add(one, one.planned)).map((problem) => problem.code)).toEqual(
+      expected,
+    );
+  }
+});
+
+test.each<PlainObject>([{ drift: { ignore: ["source"] } }, { drift: { mode: "warn" } }, { skipped: true }])(
+  "a tree with %j does not conflict with an edit",
+  (settings) => {
+    expect(findConflicts([tree(settings), instance("line", { path, line: "b=2" })])).toEqual([]);
+  },
+);
