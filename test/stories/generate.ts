@@ -21,7 +21,10 @@ function stepArbitrary(theme: Theme, name: string): fc.Arbitrary<Step> {
 }
 
 const matches = (step: Step, [kind, candidates]: StepTemplate): boolean =>
-  kind === step.kind && Object.keys(step.settings).every((setting) => setting in candidates);
+  kind === step.kind &&
+  Object.entries(step.settings).every(([setting, value]) =>
+    candidates[setting]?.some((candidate) => JSON.stringify(candidate) === JSON.stringify(value)),
+  );
 
 /** Lists the events that give one setting another of its candidate values. */
 function listChanges(theme: Theme, steps: readonly Step[]): readonly StoryEvent[] {

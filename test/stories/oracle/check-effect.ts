@@ -160,7 +160,7 @@ async function checkParsedValue(inspector: Inspector, { kind, settings }: Step):
   });
   const keys = kind === "ini" ? [String(settings.section), String(settings.key)] : list(settings.key);
   const actual = keys.reduce((parent, key) => (parent as Settings | undefined)?.[key], document);
-  if (!isDeepStrictEqual(actual, settings.value))
+  if (!isDeepStrictEqual(actual, settings.state === "absent" ? undefined : settings.value))
     throw new Violation("G2 the declared value is not in effect", [kind], { settings, document });
 }
 
