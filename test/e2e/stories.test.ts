@@ -8,7 +8,16 @@ import { describeLab } from "../support/lab/for-tests.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 
 /** The stories in `test/stories/regressions` whose faults are fixed. */
-const fixedStories = ["line-absent-shows-lines"];
+const fixedStories = [
+  "block-then-ini",
+  "block-then-line",
+  "block-then-yaml",
+  "ini-continuation-line",
+  "line-absent-shows-lines",
+  "line-on-directory",
+  "sudoers-regular-expression",
+  "yaml-tag",
+];
 
 describeLab("stories", () => {
   let program: Program;
