@@ -1,5 +1,6 @@
 /** Tests `debconf`, `alternatives` and `divert` with a package that has debconf questions and ships a file. */
 import { beforeAll, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { setUpSoftwareTests } from "./software-fixture.ts";
@@ -51,6 +52,24 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
       "shop overwrote the answer",
     );
   });
+
+  test.for([
+    {
+      question: "locales/locales_to_be_generated",
+      type: "multiselect",
+      value: "fr_FR ISO-8859-1, de_DE ISO-8859-1",
+      check: "locale -a | grep _",
+      expected: /de_DE.*fr_FR/s,
+    },
+    { question: "tzdata/Zones/Etc", value: "GMT+3", check: "date +%z", expected: /-0300/ },
+  ])(
+    "debconf: reconfigures $question, which the package reads from its files",
+    { tags: ["exhaustive"] },
+    async ({ check, expected, ...settings }) => {
+      await settled("debconf", { ...settings, reconfigure: true } as PlainObject);
+      expect(await sh(check)).toMatch(expected);
+    },
+  );
 
   test("divert: keeps the replacement file through a reinstall, a new target, a lost diversion and a removal", async () => {
     await installShop();

@@ -207,10 +207,11 @@ function answerQuestion({
   const type = password === null ? (desired.type ?? "string") : "password";
   const register = script`c3x_register() { echo "$package $question ${type}" | debconf-set-selections; }
 c3x_try c3x_register || exit`;
+  const text = type === "multiselect" ? parseChoices(answer).join(", ") : answer;
   const body = lines([
     ...(question === undefined ? [register] : []),
-    script`${setAnswer(type === "multiselect" ? parseChoices(answer).join(", ") : answer)} || exit`,
-    ...(desired.reconfigure ? [reconfigure(question?.value ?? "", type)] : []),
+    script`${setAnswer(text)} || exit`,
+    ...(desired.reconfigure ? [reconfigure(question?.value ?? "", text, type)] : []),
   ]);
   return [debconfOperation(`set the debconf question ${desired.question}`, desired, body)];
 }
@@ -218,15 +219,26 @@ c3x_try c3x_register || exit`;
 /**
  * Returns a script that runs dpkg-reconfigure if the package is installed. After a failure it restores the old value,
  * so that the next apply tries again.
+ *
+ * The config scripts of packages such as locales and tzdata replace the answer with the value in their configuration
+ * files. In that case, the postinst script runs alone, so that it writes the answer to those files. A last, ordinary
+ * run verifies that the package now reads the new value from there.
  */
-const reconfigure = (old: string, type: string): Script => script`c3x_is_installed || exit 0
-# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-c3x_debconf "GET $question" && wanted=$c3x_out || exit
-c3x_try dpkg-reconfigure -f noninteractive "$package" || { ${setAnswer(old)}; exit 1; }
-case ${type} in password | multiselect) exit 0 ;; esac
-# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-c3x_debconf "GET $question" && [ "$c3x_out" = "$wanted" ] ||
-  c3x_fail "$package overwrote the answer, because the installed package reads this setting from its configuration files. Edit those files instead."`;
+const reconfigure = (old: string, answer: string, type: string): Script => script`c3x_is_installed || exit 0
+c3x_restore() { ${setAnswer(old)}; exit 1; }
+c3x_read_answer ${type} || exit
+wanted=$c3x_out
+c3x_reconfigure || c3x_restore
+${
+  type === "password"
+    ? raw("")
+    : script`c3x_read_answer ${type} || exit
+[ "$c3x_out" != "$wanted" ] || exit 0
+{ ${setAnswer(answer)} && c3x_try c3x_run_postinst && c3x_reconfigure; } || c3x_restore
+c3x_read_answer ${type} || exit
+[ "$c3x_out" = "$wanted" ] ||
+  c3x_fail "$package overwrote the answer when it was reconfigured. Either it does not accept this value, or it reads the setting only from its configuration files. Correct the value, or edit those files instead."`
+}`;
 
 function resetQuestion({ prior, facts }: DeleteRequest<DebconfSettings, DebconfFacts>): readonly Operation[] {
   if (facts.question === undefined) return [];

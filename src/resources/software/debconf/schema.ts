@@ -53,7 +53,7 @@ export const debconfSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to run `dpkg-reconfigure` after the answer changes, if the package is installed. Defaults to `false`.",
+      "Whether to run `dpkg-reconfigure` after the answer changes, if the package is installed. A package that reads the setting from its configuration files, such as `locales` or `tzdata`, is reconfigured up to three times, so that it writes the answer to those files. Defaults to `false`.",
   }),
   on_remove: onRemove,
 };
