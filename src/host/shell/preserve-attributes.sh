@@ -25,11 +25,21 @@ c3x_has_acl() {
   esac
 }
 
+# c3x_is_inherited_acl
+# Succeeds if $acl has the same entries as the default ACL of the current directory, apart from those that chmod sets.
+# If $c3x_hides_acl is set, the default ACL of another user's directory does not count, as for a new file.
+c3x_is_inherited_acl() {
+  [ -z "$c3x_hides_acl" ] || c3x_is_trusted "$c3x_owner" || return
+  set -- '/^user::/d;/^[mo]/d'
+  [ -n "$acl" ] && [ "$(printf '%s\n' "$acl" | sed "$1")" = "$(getfacl -cdnE . 2>/dev/null | sed "$1")" ]
+}
+
 # c3x_require_trusted_acl
 # Exits if the old file is owned by root or the effective user, but is in a directory that other users can modify. An
-# attacker could have moved the file there to make its replacement inherit its ACL.
+# attacker could have moved the file there to make its replacement inherit its ACL. An ACL that a new file would inherit
+# from the directory anyway is accepted.
 c3x_require_trusted_acl() {
-  [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" ||
+  [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" || c3x_is_inherited_acl ||
     refuse 'it has an ACL and is in a directory that other users can modify, so one of them may have moved it there. Remove the ACL with setfacl -b'
 }
 

@@ -21,6 +21,10 @@ export const cloneFile: Script = lines([raw(printXattrsLibrary), raw(cloneFileLi
 
 const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the acl package, or remove the ACL'");
 
+/** Returns whether the file has an explicit owner and a mode with which an ACL could grant more access than others have. */
+const isPrivateToGroup = ({ mode, owner }: PutFileRequest): boolean =>
+  owner !== undefined && mode !== undefined && (mode & 0o070) !== 0 && (mode & 0o004) === 0;
+
 /**
  * Copies the old file's ACL and extended attributes to the temporary file. Run it after chown, which clears
  * capabilities, and before chmod, so that the final mode limits the ACL.
@@ -28,7 +32,10 @@ const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the acl pack
  * If other users can modify the directory, extended attributes are skipped because an attacker could have set them.
  * Otherwise the file is accessed by name, because uutils `ls` cannot see an ACL through `/proc/self/fd`.
  */
-export const copyAttributes: Script = script`[ -z "$old" ] || [ -n "$c3x_shared" ] || c3x_copy_xattrs ||
+export const copyAttributes = (
+  request: PutFileRequest,
+): Script => script`c3x_hides_acl=${raw(isPrivateToGroup(request) ? "y" : "")}
+[ -z "$old" ] || [ -n "$c3x_shared" ] || c3x_copy_xattrs ||
   c3x_refuse_loss 'extended attributes' 'Set become = true, or remove them with setfattr -x'
 if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
 [ -z "$like_owner" ] || c3x_copy_acl "$new" closed || ${aclLost}`;
@@ -38,9 +45,8 @@ if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
  * use it to read a file with a mode such as 0640. The ACL is kept if the user also owns the new file. Run it after
  * chown and before chmod.
  */
-export function dropInheritedAcl({ mode, owner }: PutFileRequest): Script {
-  if (owner === undefined || mode === undefined || (mode & 0o070) === 0 || (mode & 0o004) !== 0)
-    return raw("");
+export function dropInheritedAcl(request: PutFileRequest): Script {
+  if (!isPrivateToGroup(request)) return raw("");
   return script`if c3x_is_trusted "$c3x_owner"; then user=\${c3x_writer_uid#'*'}; else user=$c3x_owner; fi
 [ -n "$like_owner" ] || [ -z "$user" ] || [ "$(c3x_exec_stat %u -L "$held")" = "$user" ] ||
   (name=/dev/null; c3x_copy_acl "$held") || refuse "the ACL that it inherited from another user's directory cannot be removed"`;

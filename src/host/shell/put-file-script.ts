@@ -112,7 +112,7 @@ ${fill}
 ${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validateCopy(validate)}; }`}
 ${checkUntrustedOwner(owner)}
 ${setOwnership(owner, group)}
-${inPlace ? raw("") : copyAttributes}
+${inPlace ? raw("") : copyAttributes(request)}
 ${dropInheritedAcl(request)}
 ${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${octal(mode)} "$held" || exit 1`}
 ${inPlace ? raw("") : verifyModeAndOwner(request)}

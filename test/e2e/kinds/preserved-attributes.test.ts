@@ -129,6 +129,19 @@ describeLab("attributes of edited files", () => {
       },
     );
 
+    test.each([
+      ["root's directory", "setfacl -dm u:plain:rw ."],
+      ["a directory that the ACL shares", "setfacl -m u:plain:rwx,d:u:plain:rwx ."],
+      ["a group's directory", "chgrp mail .; chmod 2775 .; setfacl -dm g:mail:rwx ."],
+      ["a user's directory", "chown plain .; setfacl -dm g:mail:rwx ."],
+    ])("an update keeps the ACL that a file inherited from %s", async (_, prepare) => {
+      const file = { path: await prepared(`rm f; ${prepare}`), owner: "root", mode: "0644" };
+      const stored = await made("file", { ...file, content: "old" });
+      const before = await attributes(file.path);
+      await made("file", { ...file, content: "new", backup: true }, stored);
+      expect([await sh(`cat ${file.path}`), await attributes(file.path)]).toEqual(["new", before]);
+    });
+
     test("an edit of an account file keeps its ACL and extended attributes", async () => {
       await sh(`${oracle}; ${maskedAcl} /etc/shadow; setfattr -n user.a -v 1 /etc/shadow`);
       const before = await attributes("/etc/shadow");
@@ -153,6 +166,23 @@ describeLab("attributes of edited files", () => {
       await made("archive", { path: `${path}.d`, host_source: `${path}.tar` });
       expect(await sh(`cat ${path}.d/f; readlink ${path}.d/link`)).toBe("old\nmissing");
     });
+  });
+
+  test.each([
+    ["an entry that the default ACL lacks", "chmod 777 .; setfacl -dm u:mail:r .; setfacl -m u:plain:r f"],
+    ["the default ACL of a user's directory", "chown plain .; setfacl -dm u:plain:r .; rm f; echo old >f"],
+  ])("a private file in a shared directory is not given %s", async (_, prepare) => {
+    const path = await prepared(prepare);
+    expect(await fails("file", { path, content: "secret", owner: "root", mode: "0640" })).toContain("setfacl -b");
+    expect(await sh(`cat ${path}`)).toBe("old");
+  });
+
+  test("a private file that inherited an ACL in a team's directory can be updated", async () => {
+    const path = await prepared("rm f; chgrp mail .; chmod 2770 .; setfacl -dm u:plain:rwx .");
+    const stored = await made("file", { path, content: "old", mode: "0660" });
+    const before = await attributes(path);
+    await made("file", { path, content: "new", mode: "0660" }, stored);
+    expect(await attributes(path)).toBe(before);
   });
 
   test("an account file stays unchanged if cp reports success without keeping its mode", async () => {
