@@ -22,7 +22,7 @@ for last do :; done
 exec /bin/chmod "$@"`;
 
 describeLab("attributes of edited files", () => {
-  const { sh, made, fails, host } = setUpSoftwareTests();
+  const { sh, made, fails, host, planProblems } = setUpSoftwareTests();
   beforeAll(
     () =>
       sh(
@@ -140,6 +140,23 @@ describeLab("attributes of edited files", () => {
       const before = await attributes(file.path);
       await made("file", { ...file, content: "new", backup: true }, stored);
       expect([await sh(`cat ${file.path}`), await attributes(file.path)]).toEqual(["new", before]);
+    });
+
+    test.each([
+      [{ group: "staff" }, ["capable", "setgid", "setuid"]],
+      [{ mode: "0750" }, ["setgid", "setuid"]],
+    ])("the plan lists the files that lose privileges through recurse with %j", async (settings, names) => {
+      const file = await prepared(`for f in capable ordinary setgid setuid; do cp f $f; chmod 755 $f; done
+chmod u+s setuid; chmod g+s setgid; setcap cap_net_raw=ep capable`);
+      const directory = { path: file.slice(0, -2), recurse: true, ...settings };
+      const warning = (await planProblems("directory", directory)).find(
+        ({ code }) => code === "recursive-privilege-loss",
+      );
+      expect(warning?.detail.match(/(?<=^ {2}).*/gm)).toEqual(names);
+      await made("directory", directory);
+      expect(await sh(`${oracle}; cd ${directory.path}; find . -perm /6000; getcap * | cut -d' ' -f1`)).toBe(
+        names.includes("capable") ? "" : "capable",
+      );
     });
 
     test("an edit of an account file keeps its ACL and extended attributes", async () => {

@@ -67,6 +67,7 @@ import {
   planContents,
   quoteIfNeeded,
   settingsForRemoval,
+  warnAboutLostPrivileges,
   warnAboutPurge,
   warnAboutRecursiveChange,
 } from "./entries-to-fix-or-purge.ts";
@@ -206,6 +207,7 @@ function checkPlan(
     ...findKeyPathLockout(planned, facts, context),
     ...warnAboutPurge(planned, facts.extra ?? []),
     ...warnAboutRecursiveChange(planned, facts.differing ?? []),
+    ...warnAboutLostPrivileges(planned, facts.privileged ?? []),
   ];
 }
 

@@ -40,6 +40,8 @@ import type { DirectorySettings } from "./schema.ts";
 export interface DriftedDirectoryEntries {
   /** The files and subdirectories that have the wrong owner, group or mode, which `recurse` will fix. */
   readonly differing?: readonly string[];
+  /** The files among `differing` that will lose a setuid bit, a setgid bit or capabilities. */
+  readonly privileged?: readonly string[];
   /**
    * The unmanaged files that `purge` will delete. When the directory is destroyed together with its contents, this
    * lists everything in it.
@@ -120,8 +122,18 @@ export function parseContents(
   const purge = parseSection(recurse.rest, "extra", "");
   return {
     ...facts,
-    ...(recurse.names === undefined ? {} : { differing: parseNames(recurse.names) }),
+    ...(recurse.names === undefined ? {} : parseDiffering(recurse.names)),
     ...(purge.names === undefined ? {} : { extra: parseNames(purge.names) }),
+  };
+}
+
+/** Parses the output of {@link findDifferingEntries}. */
+function parseDiffering(listing: Buffer): DriftedDirectoryEntries {
+  const names = splitNames(listing);
+  const privileged = names.filter((name) => name.endsWith("/")).map((name) => name.slice(0, -1));
+  return {
+    differing: sortAndTruncateNames(names.filter((name) => !name.endsWith("/"))),
+    ...(privileged.length > 0 && { privileged: sortAndTruncateNames(privileged) }),
   };
 }
 
@@ -239,6 +251,23 @@ export const warnAboutRecursiveChange = (
     ],
   );
 
+/** Returns a plan warning that lists the files that lose privileges because `recurse` changes them. */
+export const warnAboutLostPrivileges = (
+  { path, differing: planned }: Planned<DirectorySettings>,
+  names: readonly string[],
+) =>
+  warnAboutEntries(
+    planned,
+    names,
+    "recurse",
+    "recursive-privilege-loss",
+    "Files will lose setuid bits or capabilities",
+    [
+      `Changing the contents of ${path} clears the setuid bits, setgid bits or capabilities of these files:`,
+      'To leave a file unchanged, add it to "keep".',
+    ],
+  );
+
 /**
  * Returns a warning that lists the files in a directory that the apply will change or delete, if there are any.
  *
@@ -297,13 +326,15 @@ const maxNamesStored = 1000;
  * @returns the names relative to the directory, sorted in byte order
  * @throws ResponseError if the listing is malformed
  */
-export function parseNames(names: Buffer): readonly string[] {
+export const parseNames = (names: Buffer): readonly string[] => sortAndTruncateNames(splitNames(names));
+
+function splitNames(names: Buffer): readonly string[] {
   if (names.length === 0) return [];
   const all = names.toString("utf8").split("\0");
   if (all.pop() !== "" || !all.every((name) => name.startsWith("./"))) {
     throw new ResponseError("could not be searched: the directory listing is malformed");
   }
-  return sortAndTruncateNames(all.map((name) => name.slice(2)));
+  return all.map((name) => name.slice(2));
 }
 
 /** Sorts names in byte order. A list that exceeds the limit is truncated and ends with the number of omitted names. */

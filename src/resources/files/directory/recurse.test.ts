@@ -73,7 +73,8 @@ describe.each(shells)("with %s", (program, ...args) => {
 
   test("applies the mode to directories, and to files without adding execute or set-ID bits", () => {
     const object = directoryObject({ mode: "2750" });
-    expect(findDiffering(object)).toEqual(["sub", "sub/-run", "sub/deep", "text"]);
+    // The setuid file is listed a second time, because it loses that bit.
+    expect(findDiffering(object)).toEqual(["sub", "sub/-run", "sub/deep", "text", "text/"]);
     run(setMetadataRecursively(object).text);
     expect(["", "sub", "sub/deep", "text", "sub/-run"].map(mode)).toEqual([
       "755",

@@ -20,6 +20,7 @@ import {
   temporaryNamePattern,
 } from "../../framework/index.ts";
 import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
+import { printPrivilegedFiles } from "./privileged-files.ts";
 import type { DirectorySettings } from "./schema.ts";
 
 /** The names of the settings that `recurse` applies to the contents of a directory. */
@@ -122,13 +123,20 @@ const formatSymbolicMode = (mode: number): string =>
 
 /**
  * Returns a script that lists the entries whose owner, group or mode differs. Each name starts with `./` and ends with
- * a NUL byte.
+ * a NUL byte. Files that will lose privileges are listed a second time, with a slash after the name.
  */
 export const findDifferingEntries = (settings: RecursiveChownChmodSettings): Script => {
-  const tests = buildDifferenceTests(selectMetadata(settings));
+  const metadata = selectMetadata(settings);
+  const tests = buildDifferenceTests(metadata);
+  const owners = buildDifferenceTests({ ...metadata, mode: undefined });
+  const privileged = printPrivilegedFiles(owners.length > 0 ? anyOf(owners) : undefined);
   return tests.length === 0
     ? raw(":")
-    : buildSearchScript(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
+    : buildSearchScript(
+        settings,
+        "recurse",
+        script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0 ${privileged}`,
+      );
 };
 
 /** Returns a script that recursively removes temporary directories left behind by an interrupted Conn3x run. */

@@ -42,7 +42,7 @@ export const directorySettings = {
     optional: true,
     observed: true,
     description:
-      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups. It also skips the contents of a subdirectory whose own step sets `recurse`. To prevent users from gaining access to protected files, the step fails if it finds a file that a user could have moved into the directory without having permission to read it. Defaults to `false`.",
+      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. A file that changes loses its setuid and setgid bits, and a new owner or group also clears its capabilities. The plan warns about these files, but detects capabilities only if `getcap` is installed. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups. It also skips the contents of a subdirectory whose own step sets `recurse`. To prevent users from gaining access to protected files, the step fails if it finds a file that a user could have moved into the directory without having permission to read it. Defaults to `false`.",
   }),
   purge: bool({
     default: false,
