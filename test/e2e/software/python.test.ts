@@ -70,6 +70,33 @@ printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -
     );
   });
 
+  test.for(["packages", "requirements_file"])(
+    "installs the code of a new Git tag with the same version from %s",
+    { tags: ["exhaustive"], timeout: 300_000 },
+    async (setting) => {
+      await sh(String.raw`${installScript("git")}
+rm -rf /srv/source; git init -q /srv/source; cd /srv/source
+printf '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n' >pyproject.toml
+printf 'import shutil\ndef build_wheel(to, *_, **__):\n  shutil.copy(name, to)\n  return name\n' >backend.py
+wheel=extra-1.0-py3-none-any.whl; echo "name = '$wheel'" >>backend.py; cp /srv/wheels/$wheel .
+for tag in v1 v2; do
+  echo "print('$tag')" >extra.py; zip -qm $wheel extra.py
+  git add .; git -c user.name=x -c user.email=x@localhost commit -qm $tag; git tag $tag
+done
+git update-server-info; systemctl stop source || :
+systemd-run -q -u source -p Type=forking busybox httpd -p 8080 -h /srv/source`);
+      const path = `/opt/tagged-${setting}`;
+      const settingsFor = async (tag: string): Promise<PlainObject> => {
+        const requirement = `extra @ git+http://127.0.0.1:8080/.git@${tag}`;
+        await sh(`echo '${requirement}' >/srv/tagged.txt`);
+        return { path, [setting]: setting === "packages" ? [requirement] : "/srv/tagged.txt" };
+      };
+      const stored = await settled("python_environment", await settingsFor("v1"));
+      await converge("python_environment", await settingsFor("v2"), stored);
+      expect(await sh(`${path}/bin/python -Bm extra`)).toBe("v2");
+    },
+  );
+
   test("does not run code as root from files that a user can modify", async () => {
     await sh(`cd /srv; mkdir 'their app'; touch 'their app/list' owned open closed
 chown plain 'their app' owned; chmod 666 open

@@ -11,6 +11,7 @@ import {
   requireTrustedReferences,
   requireTrustedSettings,
 } from "./ownership-checks.ts";
+import { printUrlRequirements } from "./reinstall.ts";
 import type { PythonEnvironmentSettings } from "./schema.ts";
 
 export interface VirtualenvChange {
@@ -26,6 +27,10 @@ export interface VirtualenvChange {
    * requirements, so that pip does not search a public index for a private package.
    */
   readonly constraints: readonly string[];
+  /** The elements of `packages` to install again even if their version is the same. */
+  readonly reinstall: readonly string[];
+  /** Whether to install the URL requirements of the requirements file again. */
+  readonly reinstallsFileUrls: boolean;
 }
 
 /** A script that deletes the files that `venv` and pip created, and keeps all other files. */
@@ -86,7 +91,6 @@ export function installEnvironment(
     ...(index === null ? [] : ["--index-url", index]),
     ...(index === null && links.length > 0 ? ["--no-index"] : []),
     ...links.flatMap((link) => ["--find-links", link]),
-    ...(file === null ? [] : ["-r", file]),
   ];
   // Run pip in the directory of the requirements file, so that relative paths work. Fall back to / if other users can
   // write there. pip tries each URL as a relative path first, so in /tmp any user could plant packages in
@@ -96,8 +100,11 @@ export function installEnvironment(
 ${body} ) || exit`;
   // The requirements are passed through pipes, because their URLs may contain tokens.
   const install = inDirectory(
-    script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
+    script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} ${file === null ? [] : ["-r", file]} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
   );
+  const reinstall = (print: Script) =>
+    inDirectory(script`again=$(${print}) || exit
+[ -z "$again" ] || printf '%s\n' "$again" | c3x_pip install ${options} --force-reinstall --no-deps -r /dev/stdin`);
   const installs = packages.length > 0 || file !== null ? [install] : [];
   const runsPip = installs.length > 0 || change.uninstall.length > 0;
   return lines([
@@ -110,6 +117,8 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     // Install first, so that a failure uninstalls nothing. After uninstalling the dropped packages, install again to
     // restore any that are still needed as dependencies.
     ...installs,
+    ...(change.reinstall.length > 0 ? [reinstall(script`printf '%s\n' ${change.reinstall}`)] : []),
+    ...(change.reinstallsFileUrls && file !== null ? [reinstall(printUrlRequirements(file))] : []),
     ...(change.uninstall.length === 0
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),

@@ -38,6 +38,7 @@ import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
 import { emptyEnvironment, installEnvironment, type VirtualenvChange } from "./install.ts";
+import { findChangedSources } from "./reinstall.ts";
 import { environmentSettings, type PythonEnvironmentSettings, parseProjectName } from "./schema.ts";
 
 const exists = ({ condition }: VirtualenvFacts): boolean => condition === "working" || condition === "broken";
@@ -158,8 +159,16 @@ function applyEnvironment(
   const venv = chooseVenvChange(request);
   const wanted = new Set(["pip", ...(desired.packages ?? []).map(parseProjectName)]);
   const isRepair = venv === "keep" && !facts.hasNewerRequirements && !isEdited(request, requirementSettings);
+  const keepsPackages = venv !== "create" && venv !== "rebuild";
+  const isTriggered = isEdited(request, ["triggers"]);
   const change = {
     venv,
+    reinstall: keepsPackages
+      ? findChangedSources(desired.packages ?? [], prior?.packages ?? [], isTriggered)
+      : [],
+    reinstallsFileUrls:
+      keepsPackages &&
+      (isTriggered || facts.hasNewerRequirements || isEdited(request, ["requirements_file"])),
     uninstall: (prior?.packages ?? []).map(parseProjectName).filter((name) => !wanted.has(name)),
     constraints: isRepair
       ? knownEntries(prior?.versions).map(([name, version]) => `${name}==${version}`)
