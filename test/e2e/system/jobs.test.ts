@@ -1,6 +1,7 @@
 /** Tests cron jobs, unit files and timers with the real cron and systemd. */
 
 import { describe, expect, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { setUpSystemTests } from "./system-fixture.ts";
@@ -174,6 +175,43 @@ END`);
       expect(await whenWritten("/tmp/timer")).toBe('5%n "$x"|c\\d|plain|;|');
       await removed("timer", made);
       await must("! find /etc/systemd -name 'soon.*' | grep .");
+    });
+
+    test.for([
+      ["timer", false],
+      ["timer", true],
+      ["systemd_unit", false],
+      ["systemd_unit", true],
+    ] as const)(
+      "a new calendar does not start the job (%s, persistent: %s)",
+      { tags: ["exhaustive"] },
+      async ([kind, persistent]) => {
+        const name = `moved-${kind}-${persistent}`;
+        const command = `touch /run/${name}`;
+        const content = (time: string) =>
+          `[Timer]\nOnCalendar=${time}\nAccuracySec=1s\nPersistent=${persistent}\n[Install]\nWantedBy=timers.target\n`;
+        const settings = (time: string): PlainObject =>
+          kind === "timer"
+            ? { name, command, persistent, on_calendar: time }
+            : { name: `${name}.timer`, running: true, enabled: true, content: content(time) };
+        if (kind === "systemd_unit")
+          await must(`printf '[Service]\\nExecStart=${command}\\n' >/etc/systemd/system/${name}.service`);
+        const made = await settled(kind, settings("2099-01-01"));
+        const passed = await must("sleep 1.1; date +%T; sleep 1");
+        await settled(kind, settings(passed.trim()), made);
+        await must(`sleep 1.5; systemctl is-active ${name}.timer && ! ls /run/${name}`);
+        expect(await must(`systemctl show -p NextElapseUSecRealtime -p DropInPaths ${name}.timer`)).toMatch(
+          new RegExp(`${passed.trim()}.*DropInPaths=\\n`, "s"),
+        );
+      },
+    );
+
+    test("a new command does not repeat the run after the boot", async () => {
+      const timer = { name: "booted", on_boot: "1ms", command: "echo ran >>/run/booted" };
+      const made = await settled("timer", timer);
+      await whenWritten("/run/booted");
+      await settled("timer", { ...timer, command: "echo again >>/run/booted" }, made);
+      expect(await must("sleep 1.2; cat /run/booted")).toBe("ran\n");
     });
 
     test.each([

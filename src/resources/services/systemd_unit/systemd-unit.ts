@@ -44,6 +44,7 @@ import {
   writeUnitFile,
 } from "./operations.ts";
 import { type UnitSettings, unitSettings } from "./schema.ts";
+import { changesCalendar, pauseTimer, resumeTimer } from "./timer-schedule.ts";
 
 /** Returns the path of the unit file or drop-in, relative to the unit directory. */
 const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_in">): string =>
@@ -213,22 +214,42 @@ function installUnit({
   const content = desired.content === ignored ? getFileText(file!) : desired.content;
   const write = writeUnitFile(fileName(desired), file!, content);
   const operations: Operation[] = [];
-  if (write.length > 0)
-    operations.push(verifyUnit(name, { [fileName(desired)]: content }), ...write, reloadUnits);
-  else if (prior !== undefined) operations.push(reloadIfStale(name));
+  if (write.length > 0) {
+    const change = [...write, reloadUnits];
+    const willRun = unit!.exists && (unit!.running || desired.running === true);
+    operations.push(
+      verifyUnit(name, { [fileName(desired)]: content }),
+      ...(willRun && changesCalendar(name, getFileText(file!), content)
+        ? withPausedTimer(name, change)
+        : change),
+    );
+  } else if (prior !== undefined) operations.push(reloadIfStale(name));
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
   if (staysEnabled && extractInstallSettings(content) !== extractInstallSettings(getFileText(file!)))
     operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
 
-function removeUnit(prior: UnitSettingsWithoutContent, { files: [file] }: UnitFacts): readonly Operation[] {
+/** Surrounds a change of a timer's calendar with the operations that keep the change from starting the job. */
+const withPausedTimer = (timer: string, change: readonly Operation[]): readonly Operation[] => [
+  pauseTimer(timer),
+  ...change,
+  resumeTimer(timer),
+];
+
+function removeUnit(
+  prior: UnitSettingsWithoutContent,
+  { files: [file], unit }: UnitFacts,
+): readonly Operation[] {
   if (file?.content === undefined) return [];
   if (prior.drop_in === null) return [removeUnits([prior.name])];
   const directory = `${unitDirectory}/${prior.name}.d`;
-  return [
+  const change = [
     ...removeText(file, { path: `${unitDirectory}/${fileName(prior)}`, follow: false }),
     quickScript(`remove ${directory} if it is empty`, script`rmdir -- ${directory} 2>/dev/null || :`),
     reloadUnits,
   ];
+  return unit?.running && changesCalendar(prior.name, getFileText(file), "")
+    ? withPausedTimer(prior.name, change)
+    : change;
 }

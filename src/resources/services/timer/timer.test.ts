@@ -35,7 +35,14 @@ test("schedules the first run of an interval too", () => {
 
 test.each([
   [null, true, []],
-  [null, false, [expect.stringMatching(/systemctl enable .* systemctl restart -- backup.timer/)]],
+  [
+    null,
+    false,
+    [
+      expect.stringContaining("systemctl enable"),
+      expect.stringMatching(/c3x_start_timer_from_now backup.timer$/),
+    ],
+  ],
   [false, true, [expect.stringMatching(/systemctl disable .* systemctl stop -- backup.timer/)]],
 ])("applies enabled = %j to an installed timer (active: %j)", (enabled, isActive, expected) => {
   expect(describeOperations(kind.operate(timer({ enabled }), installed(isActive)))).toEqual(expected);

@@ -26,6 +26,7 @@ import {
   reportReadFailure,
   requireAccounts,
   requireTrustedCwd,
+  type Stored,
   script,
   slowScript,
   wholeFile,
@@ -39,6 +40,7 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "../systemd_unit/operations.ts";
+import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
 import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
 
@@ -106,12 +108,28 @@ export const timerKind = defineStep({
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),
     needs: ({ planned }) => requireAccounts(planned, "user", "user"),
+    sideEffects: ({ known, facts }) => known && { text: describeImmediateRun(known, facts) },
   },
   apply: installTimer,
   delete: ({ prior, facts }) =>
     facts.files.some(({ content }) => content) ? [removeUnits(unitNames(prior))] : [],
   import: nameImport,
 });
+
+const extractTimes = (timerText: string): string => timerText.slice(timerText.indexOf("\n[Timer]\n") + 1);
+
+/** Describes the runs that starting the timer triggers, because their times count from an event in the past. */
+function describeImmediateRun(
+  { enabled, on_boot, interval, rendered }: Stored<TimerSettings>,
+  { files: [file], unit }: UnitFacts,
+): readonly string[] {
+  const hasSameTimes = extractTimes(getFileText(file!)) === extractTimes(splitUnits(rendered ?? "")[0]!);
+  if (enabled !== true || (unit?.running && hasSameTimes)) return [];
+  if (on_boot !== null) return [`runs the command now if the host booted more than ${on_boot} ago`];
+  return interval !== null && file?.content !== undefined
+    ? [`runs the command now if its last run was more than ${interval} ago`]
+    : [];
+}
 
 function installTimer({
   desired,
@@ -133,15 +151,23 @@ function installTimer({
     ...requireUser(desired.user ?? undefined),
     verifyUnit(timer, { [timer]: texts[0] ?? "", [service]: texts[1] ?? "" }, true),
   ];
-  const [install, run] = [enabled ? "enable" : "disable", running ? "restart" : "stop"];
+  const oldText = getFileText(files[0]!);
+  const newText = texts[0] ?? oldText;
+  // A restart triggers `on_boot` again, so an active timer is restarted only if its times have changed.
+  const pauses = unit!.running && extractTimes(oldText) !== extractTimes(newText);
+  const resumes = running && oldText !== "" && (pauses || !unit!.running);
+  const install = enabled ? "enable" : "disable";
+  const finish = script`systemctl daemon-reload && systemctl ${running ? "start" : "stop"} -- ${timer}`;
   return [
     ...(writes.length === 0 ? [] : checks),
     ...(enabled || running ? checkCwd(desired) : []),
+    ...(pauses ? [pauseTimer(timer)] : []),
     ...writes,
     slowScript(
       `${install} ${timer}`,
-      script`systemctl ${install} --no-reload -- ${timer} && systemctl daemon-reload && systemctl ${run} -- ${timer}`,
+      script`systemctl ${install} --no-reload -- ${timer}${resumes ? raw("") : script` && ${finish}`}`,
     ),
+    ...(resumes ? [resumeTimer(timer)] : []),
   ];
 }
 
