@@ -29,6 +29,10 @@ const verifyStaysUp = (unit: string) =>
  */
 const runlevelScripts = raw("rc | rcS | rcK");
 
+/** Returns a script that fails if the service has no init script. Handlers run without a check in the plan. */
+const requireInitScript = (unit: string) =>
+  script`[ -e /etc/init.d/${unit} ] || { echo 'the service does not exist: it has no script in /etc/init.d' >&2; exit 1; }`;
+
 export const sysv: InitSystem = {
   name: "sysv",
   query: (units) => script`for u in ${units}; do
@@ -46,11 +50,11 @@ done`,
   start: (unit) => script`/etc/init.d/${unit} start || exit
 ${verifyStaysUp(unit)}`,
   stop: (unit) => script`/etc/init.d/${unit} stop`,
-  restart: (unit) => script`/etc/init.d/${unit} restart || exit
+  restart: (unit) => script`${requireInitScript(unit)}
+/etc/init.d/${unit} restart || exit
 ${verifyStaysUp(unit)}`,
-  reload: (unit) => script`if [ -e /etc/init.d/${unit} ]; then
-  /etc/init.d/${unit} status >/dev/null 2>&1 || exit 0
-fi
+  reload: (unit) => script`${requireInitScript(unit)}
+/etc/init.d/${unit} status >/dev/null 2>&1 || exit 0
 /etc/init.d/${unit} reload || exit
 ${verifyStaysUp(unit)}`,
   enable: (unit) => script`${startAtBootFunction}
