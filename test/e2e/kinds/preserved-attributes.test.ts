@@ -190,7 +190,9 @@ chmod u+s setuid; chmod g+s setgid; setcap cap_net_raw=ep capable`);
     ["the default ACL of a user's directory", "chown plain .; setfacl -dm u:plain:r .; rm f; echo old >f"],
   ])("a private file in a shared directory is not given %s", async (_, prepare) => {
     const path = await prepared(prepare);
-    expect(await fails("file", { path, content: "secret", owner: "root", mode: "0640" })).toContain("setfacl -b");
+    expect(await fails("file", { path, content: "secret", owner: "root", mode: "0640" })).toContain(
+      "setfacl -b",
+    );
     expect(await sh(`cat ${path}`)).toBe("old");
   });
 

@@ -2,7 +2,7 @@
  * Tests different systemd unit types on a real host: the plan checks for each type, and operations on a unit through an
  * alias.
  */
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
@@ -24,7 +24,7 @@ const files: Readonly<Record<string, string>> = {
 };
 
 describeLab("units", () => {
-  const { host, made, planProblems, driver, ssh } = createKindFixture();
+  const { host, apply, problem, made, planProblems, driver, ssh } = createKindFixture();
   const must = (script: string) => host().must(script);
   beforeAll(async () => {
     const written = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
@@ -103,6 +103,34 @@ systemd-run --unit=passing sleep 1000`,
       await made("service", { name: "its-name", ...settings });
       expect(await must(showState)).toBe(`${state}\n`);
     }
+  });
+
+  describe("an alias that disabling its unit deletes", () => {
+    beforeAll(async () => {
+      await must(`printf '[Service]\n${sleeps}\n${installSection}\nAlias=log.service\n' >/usr/lib/systemd/system/logger.service
+systemctl enable --now logger`);
+    });
+
+    test.each(["log", "log.service"])("the plan refuses to disable %s", async (name) => {
+      expect(await planProblems("service", { name, running: true, enabled: false })).toMatchObject([
+        { code: "service-alias-not-disableable", detail: expect.stringContaining('name = "logger.service"') },
+      ]);
+    });
+
+    test("removing the step stops and disables the unit", async () => {
+      const stored = await made("service", { name: "log", running: true, on_remove: "delete" });
+      expect((await driver("service").apply(stored, undefined)).diagnostics).toEqual([]);
+      expect(await must("systemctl is-active logger; systemctl is-enabled logger; :")).toBe(
+        "inactive\ndisabled\n",
+      );
+    });
+  });
+
+  test("a handler reports a missing service on a host with SysV init", async () => {
+    await must("mount -t tmpfs none /run/systemd");
+    onTestFinished(async () => void (await must("umount /run/systemd")));
+    const failed = await apply("service_action", { name: "nosuch", action: "restart", triggers: ["x"] });
+    expect(problem(failed)).toContain("it has no script in /etc/init.d");
   });
 
   describe("warnings about units that keep running after their file is removed", () => {

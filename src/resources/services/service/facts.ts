@@ -34,6 +34,10 @@ export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: stri
   },
 };
 
+/** Returns whether a name is an alias of the unit that the facts describe. */
+export const isAlias = (unit: string, facts: ServiceFacts): boolean =>
+  findRealName(unit, facts) !== undefined;
+
 const findRealName = (unit: string, { id }: ServiceFacts): RealNames | undefined =>
   id === undefined || runningServiceKey(id) === runningServiceKey(unit) ? undefined : { [unit]: id };
 

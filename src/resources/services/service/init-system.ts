@@ -10,6 +10,11 @@ export interface ServiceFacts {
    * The canonical name of the unit (systemd's `Id` property). It differs from the configured name if that is an alias.
    */
   readonly id?: string;
+  /**
+   * Whether the configured name is an alias that `systemctl disable` deletes. It is read only if the step has to disable
+   * the service.
+   */
+  readonly losesAlias?: true;
   readonly exists: boolean;
   /**
    * The most similar unit name on the host, for a "did you mean" hint. It is set only if the service does not exist.
@@ -61,6 +66,8 @@ export interface InitSystem {
   readonly parse: (output: string, units: readonly string[]) => readonly ServiceFacts[];
   /** Returns a script that prints the units listed in a unit's `Also=` setting. It is only implemented for systemd. */
   readonly queryAlso?: (unit: string) => Script;
+  /** Returns a script that prints `alias` if disabling the service deletes this name. It is only implemented for systemd. */
+  readonly queryAlias?: (unit: string) => Script;
   /** Returns a script that prints the properties of a service's last run, an empty line, and its last log lines. */
   readonly queryLastRun?: (unit: string) => Script;
   readonly start: (unit: string) => Script;

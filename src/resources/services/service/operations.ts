@@ -16,7 +16,13 @@ import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
 
 /** The state that a step declares for a service. A null setting is not managed. */
-export type DesiredServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "enabled" | "masked">;
+export type DesiredServiceState = Pick<
+  Planned<ServiceSettings>,
+  "name" | "running" | "enabled" | "masked"
+> & {
+  /** Whether the step is being removed, so that it does not have to find the service again. */
+  readonly isRemoval?: boolean;
+};
 
 type PriorServiceState = { readonly running: boolean | null } | undefined;
 
@@ -70,6 +76,14 @@ function findPreconditionError(
       code: "service-enable-unsupported",
       summary: "Service cannot be enabled",
       detail: `${name} cannot be enabled because ${explainCannotEnable(facts)}. Remove "enabled" from this step.`,
+    };
+  }
+  if (desired.enabled === false && facts.losesAlias === true && desired.isRemoval !== true) {
+    return {
+      attribute: "name",
+      code: "service-alias-not-disableable",
+      summary: "Service cannot be disabled through an alias",
+      detail: `${name} is an alias of ${facts.id}. Disabling the service deletes the alias, so this step could no longer find the service. Set name = "${facts.id}".`,
     };
   }
   if (desired.masked === true && getInitSystem(facts).mask === undefined) {

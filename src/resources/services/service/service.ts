@@ -14,12 +14,13 @@ import {
   type FollowUpHooks,
   isPlanRead,
   nameImport,
+  type PartialValues,
   type Problems,
   runningServiceKey,
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { observeService, serviceFacts } from "./facts.ts";
+import { isAlias, observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
@@ -29,7 +30,8 @@ import { explainStoppedService, isDown } from "./start-failure-reason.ts";
 
 /**
  * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
- * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting.
+ * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before a unit is disabled through an
+ * alias, it checks whether that deletes the alias.
  */
 const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -40,6 +42,10 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
       return script && { type: "script", script, hidesResponse: true };
     }
     if (!isPlanRead(purpose) && purpose !== "act") return undefined;
+    if (settings.enabled === false && enabled && isAlias(settings.name, facts)) {
+      const script = system?.queryAlias?.(settings.name);
+      return script && { type: "script", script };
+    }
     if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
     const script = system?.queryAlso?.(settings.name);
     return script === undefined ? undefined : { type: "script", script };
@@ -48,9 +54,16 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
     const text = response.stdout.toString("utf8");
     // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
     if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
+    if (text.startsWith("alias\n")) return { ...facts, losesAlias: true };
     return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
   },
 };
+
+/** Returns the settings for planning a removal. They include an internal flag for {@link checkService}. */
+function settingsForRemoval(): PartialValues<ServiceSettings> {
+  const values = { ...stoppedState, isRemoval: true };
+  return values;
+}
 
 export const serviceKind = defineStep({
   name: "service",
@@ -96,9 +109,12 @@ export const serviceKind = defineStep({
     check: ({ planned, facts, context }) => findSshLockout(planned, facts, context),
   },
   apply: ({ desired, facts, prior }) => changeService(desired, facts, prior),
-  delete: ({ prior, facts }) =>
-    facts.exists ? changeService({ name: prior.name, ...stoppedState }, facts) : [],
-  removal: { keepsByDefault: true, asSettings: () => stoppedState },
+  delete({ prior, facts }) {
+    // Disabling a unit can delete its alias, which then cannot be used to stop it.
+    const name = isAlias(prior.name, facts) ? facts.id! : prior.name;
+    return facts.exists ? changeService({ name, ...stoppedState }, facts) : [];
+  },
+  removal: { keepsByDefault: true, asSettings: settingsForRemoval },
   import: nameImport,
   execution: {
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),

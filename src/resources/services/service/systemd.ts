@@ -202,6 +202,9 @@ export const systemd: InitSystem = {
   // (systemd.unit(5)).
   queryAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
 sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
+  // `systemctl disable` deletes all links to the unit in /etc, but not the aliases that packages ship in /usr.
+  queryAlias: (unit) =>
+    script`for f in ${[unit, `${unit}.service`]}; do if [ -L "/etc/systemd/system/$f" ]; then echo alias; fi; done`,
   queryLastRun: (
     unit,
   ) => script`systemctl show ${lastRunProperties.map((name) => `--property=${name}`)} -- ${unit}
