@@ -8,7 +8,6 @@ import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
@@ -49,6 +48,7 @@ import {
 import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
+import { isUnchangedUpdate } from "./unchanged-update.ts";
 
 /**
  * Creates or updates the file, package or other object that a step manages. If the resource type requires a lock, the
@@ -151,9 +151,9 @@ export async function buildStepResponse(
   try {
     const after = unwrapSettled(outcome);
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
-    const state = assignRevision(fillUnknownValues(kind, request.planned, after), () =>
-      nextRevision(context, localRequest, after),
-    );
+    const filled = fillUnknownValues(kind, request.planned, after);
+    const revision = await findRevisionToKeep({ ...work, request: localRequest }, after, filled);
+    const state = assignRevision(filled, () => revision ?? context.generateRevision());
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
     recordProvenance(work, applied, data);
@@ -347,17 +347,17 @@ function fillUnknownValues(
   return withPlain(kind.schema, planned, filled);
 }
 
-/**
- * Returns the step's `revision` attribute after an apply. It keeps its prior value if the host did not change, so that
- * handlers are not triggered.
- */
-function nextRevision(
-  context: ProviderContext,
-  { prior }: ApplyRequest,
-  { outcome }: ConvergeResult,
-): string {
-  const before = isNull(prior) || wasSkipped(getFields(prior)) ? null : plainObject(prior).revision;
-  return outcome?.changed === false && typeof before === "string" ? before : context.generateRevision();
+/** Returns the step's prior revision if the apply did not change its object, so that handlers are not triggered. */
+async function findRevisionToKeep(
+  work: StepApplyContext,
+  result: ConvergeResult,
+  state: Value,
+): Promise<string | undefined> {
+  if (isCreate(work.request)) return undefined;
+  const { revision } = plainObject(work.request.prior);
+  return typeof revision === "string" && (await isUnchangedUpdate(work, result, state))
+    ? revision
+    : undefined;
 }
 
 /**

@@ -60,6 +60,8 @@ export interface ConvergeResult {
   readonly observed: PlainObject;
   readonly outcome: StepOperationsOutcome | undefined;
   readonly idle?: boolean;
+  /** Whether the object needed no operation when the step began. */
+  readonly wasUpToDate?: boolean;
 }
 
 /**
@@ -89,10 +91,11 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
   const { found, desired, operations } = hasWaited
     ? await decideOperations(work, await readBeforeApply(work))
     : first;
+  const wasUpToDate = first.operations.length === 0;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
-    return unchangedResult(work, desired, found.facts);
+    return { ...unchangedResult(work, desired, found.facts), wasUpToDate };
   const { responses, after } = await performAndRead(work, desired, operations);
-  return verifiedResult(work, desired, responses, after);
+  return { ...verifiedResult(work, desired, responses, after), wasUpToDate };
 }
 
 export const readBeforeApply = ({
@@ -164,6 +167,7 @@ export function unchangedResult(
     exact: exactNames(kind, facts, observed),
     outcome: kind.outcome?.(desired, [], getStoredSettings(kind, request)),
     idle: kind.outcome !== undefined,
+    wasUpToDate: true,
   };
 }
 

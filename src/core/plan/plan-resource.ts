@@ -165,11 +165,16 @@ function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string
 
 function plannedPrivate(
   kind: Kind,
-  { priorPrivate }: PlanRequest,
+  { priorPrivate, unsettled }: PlanRequest,
   { decision, planned }: PlannedValuesAndAction,
   checkResult: PlanCheckResult,
 ): Uint8Array {
   if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
+  // The apply must renew the revision after an interrupted update, even if it finds the host up to date.
+  if (decision.action === "update" && unsettled === true && kind.role === "step") {
+    const data = { ...decodePrivate(kind.schema, priorPrivate), unsettled };
+    return encodePlanned(kind.schema, data, decodePlanned(priorPrivate));
+  }
   if (decision.action !== "create" || kind.role === "action") return priorPrivate;
   const id = getFields(planned)?.get("id")?.data;
   return privateDataForCreate(

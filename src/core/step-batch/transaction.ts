@@ -71,11 +71,12 @@ async function performMerged(members: readonly BatchedStep[]): Promise<InstanceF
 
 /** Returns the result of a step that has reached its desired state, or undefined if it still has changes to make. */
 async function resultIfConverged(
-  { work, desired }: BatchedStep,
+  { work, desired, operations: merged }: BatchedStep,
   after: ReadResult<unknown>,
 ): Promise<ConvergeResult | undefined> {
   const { operations } = await decideOperations(work, after);
-  return operations.length === 0 ? verifiedResult(work, desired, [], after) : undefined;
+  if (operations.length > 0) return undefined;
+  return { ...verifiedResult(work, desired, [], after), wasUpToDate: merged.length === 0 };
 }
 
 const applyAlone = async (work: StepApplyContext): Promise<ConvergeResult> =>

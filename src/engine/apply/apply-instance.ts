@@ -212,7 +212,11 @@ async function applyWithRetries(
     if (!hasErrors(response.diagnostics) || attempt >= count) return response;
     await delay(interval, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted || store.problem !== undefined) return response;
-    if (!isNull(prior)) continue;
+    if (!isNull(prior)) {
+      // The private data records whether the failed attempt changed the host, in which case handlers must run.
+      request = { ...request, plannedPrivate: response.private };
+      continue;
+    }
     // Before retrying a create, plan it again with the provider's private data from the failed attempt. Otherwise a
     // half-created resource would be mistaken for one that already existed on the host.
     const replanned = await provider.planResource({ type, prior, config, priorPrivate: plannedPrivate });

@@ -1,0 +1,64 @@
+/** @module Decides whether an update has left its object unchanged, so that the step keeps its revision (rule C5). */
+import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { writeOnlyEdits } from "../stored/write-only-settings.ts";
+import { getSshBlock } from "./apply-response.ts";
+import { type ConvergeResult, getIgnoredSettings, type StepApplyContext } from "./converge.ts";
+
+/**
+ * Checks whether an update has left its object as it was after the last apply.
+ *
+ * It is not sufficient that the update ran no operation. An interrupted run, another step or an administrator may have
+ * made the change already, and the step's handlers have not run for that change yet.
+ *
+ * @param state the attributes of the instance after the update
+ */
+export async function isUnchangedUpdate(
+  work: StepApplyContext,
+  { outcome, wasUpToDate }: ConvergeResult,
+  state: Value,
+): Promise<boolean> {
+  if (outcome?.changed === false) return true;
+  const { kind, request } = work;
+  if (!wasUpToDate || hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), undefined))
+    return false;
+  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  if (data.unsettled === true || adoptsDrift(work, data, state)) return false;
+  return !(await mayBeChangedByEarlierStep(work, data, state));
+}
+
+/**
+ * Checks whether the configuration was edited to match a change on the host. With an external engine, this is the only
+ * trace of an update that was killed before its result was saved.
+ */
+function adoptsDrift({ kind, request }: StepApplyContext, { applied }: PrivateData, state: Value): boolean {
+  const ignored = getIgnoredSettings(kind, request);
+  const intactFlags = attributeEntries(kind.schema).map(([, { writeOnly }]) => writeOnly);
+  return [...applied].some(([name, before]) => {
+    const now = getFields(state)!.get(name)!;
+    return !ignored.has(name) && !isNull(now) && (intactFlags.includes(name) || !valuesEqual(before, now));
+  });
+}
+
+/** Checks whether this run has changed the host, and the object has another value than the refresh found. */
+async function mayBeChangedByEarlierStep(
+  { context, session, kind, request, desired }: StepApplyContext,
+  data: PrivateData,
+  state: Value,
+): Promise<boolean> {
+  if (context.restarts.changeCount(getHostIdentity(session)) === 0) return false;
+  const [prior, current] = [getFields(request.prior)!, getFields(state)!];
+  const differs = attributeEntries(kind.schema).some(([name, { observed, volatile }]) => {
+    const [before, now] = [prior.get(name)!, current.get(name)!];
+    const wasManaged = !isNull(before) || data.applied.has(name);
+    return observed === true && volatile !== true && wasManaged && !isNull(now) && !valuesEqual(before, now);
+  });
+  if (differs) return true;
+  const edits = await writeOnlyEdits(context.hashes, kind, request.config, data);
+  return edits.some(({ path }) => desired[getRootName(path)] !== null);
+}
