@@ -3,7 +3,9 @@
  * edits from drift.
  */
 
+import { isWhollyKnown } from "../values/nested-values.ts";
 import { at, type Path } from "../values/path.ts";
+import { toPlain } from "../values/plain-data.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
@@ -13,6 +15,7 @@ import {
   isEquivalentValue,
   type ResourceAttributesAndBlocks,
 } from "./proposed-new-state.ts";
+import { findRelease } from "./released-settings.ts";
 import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";
 
@@ -93,11 +96,16 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
     const [before, after] = [applied.get(name), prior.get(name)];
     return before === after ? [] : findDifferences(before, after, at(name));
   });
+  const released = findReleasedAttributes(schema, objects);
   const putBack = drift.filter(({ path }) => {
     const name = getRootName(path);
-    return !valuesEqual(prior.get(name)!, planned.get(name)!);
+    return !released.has(name) && !valuesEqual(prior.get(name)!, planned.get(name)!);
   });
-  const equivalentEdits = findEquivalentEdits(schema, objects);
+  const equivalentEdits = new Set([
+    ...findEquivalentEdits(schema, objects),
+    ...released,
+    ...(released.size === 0 ? [] : listRecomputedAttributes(schema, objects)),
+  ]);
   const editedInside = findIndirectEdits(schema, objects, edits);
   const changedSinceRead = !areFieldsEqual(planned, prior);
   return {
@@ -109,14 +117,52 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
     touchesHost:
       touchesHost(schema, prior, withPriorValues(planned, prior, equivalentEdits)) ||
       editedInside.length > 0 ||
-      hasDerivedAttributeChanged(schema, applied, withPriorValues(planned, prior, equivalentEdits)) ||
+      hasDerivedAttributeChanged(
+        schema,
+        applied,
+        withPriorValues(withPriorValues(planned, prior, equivalentEdits), applied, released),
+      ) ||
       edits.some(({ path }) => !equivalentEdits.has(getRootName(path)) && editTouchesHost(schema, path)),
   };
 }
 
 /**
- * Returns the settings whose edit is only a change of notation, such as `"644"` to `"0644"`. Settings that have also
- * drifted are excluded.
+ * Returns the settings whose edit only stops managing a value (rule C14), together with the drift flags of those that
+ * are write-only.
+ */
+function findReleasedAttributes(
+  schema: BlockSchema,
+  { config, prior, applied, planned, writeOnlyEdits = [] }: EditsAndDriftInput,
+): ReadonlySet<string> {
+  const names = attributeEntries(schema).flatMap(([name, attribute]) => {
+    if (attribute.keepsOnHost === undefined) return [];
+    if (attribute.writeOnly !== undefined) {
+      const isEdited = writeOnlyEdits.some(({ path }) => getRootName(path) === name);
+      return isEdited && isNull(config.get(name)!) ? [name, attribute.writeOnly] : [];
+    }
+    const [old, found, after] = [applied.get(name)!, prior.get(name)!, planned.get(name)!];
+    const release = findRelease(attribute, name, old, planned);
+    if (release === undefined) return [];
+    const managed = [release.remaining, findRelease(attribute, name, found, planned)?.remaining ?? found];
+    return managed.every((value) => isEquivalentOnHost(attribute, value, after, undefined)) ? [name] : [];
+  });
+  return new Set(names);
+}
+
+/**
+ * Returns the computed attributes that can change with a released setting although the host does not: the ID, and those
+ * that the apply reads again.
+ */
+const listRecomputedAttributes = (schema: BlockSchema, { config, planned }: EditsAndDriftInput): string[] =>
+  attributeEntries(schema).flatMap(([name, { computed }]) =>
+    computed === true && isNull(config.get(name)!) && (name === "id" || isUnknown(planned.get(name)!))
+      ? [name]
+      : [],
+  );
+
+/**
+ * Returns the settings whose edit is harmless, or only a change of notation such as `"644"` to `"0644"`. Settings that
+ * have also drifted are excluded.
  */
 function findEquivalentEdits(
   schema: BlockSchema,
@@ -127,7 +173,8 @@ function findEquivalentEdits(
     const isOther = isConfigurable(attribute) && !valuesEqual(before, after);
     return isOther &&
       valuesEqual(before, prior.get(name)!) &&
-      isEquivalentOnHost(attribute, before, after, exact?.get(name))
+      (isEquivalentOnHost(attribute, before, after, exact?.get(name)) ||
+        (isWhollyKnown(after) && attribute.isHarmlessEdit?.(toPlain(before), toPlain(after)) === true))
       ? [name]
       : [];
   });

@@ -39,6 +39,11 @@ const file = (content: string) => `file {\npath = "ROOT/conf"\ncontent = "${cont
 test.each([
   ["a new entry in keep", directory('["a"]'), directory('["a", "b"]')],
   ["the removal of an unused entry from keep", directory('["a", "b"]'), directory('["a"]')],
+  [
+    "a deleted mode",
+    `permissions {\npath = "ROOT/conf"\nmode = "0600"\nowner = "${process.getuid!()}"\n}`,
+    `permissions {\npath = "ROOT/conf"\nowner = "${process.getuid!()}"\n}`,
+  ],
   ["another regexp for the same line", line("^k="), line("^k *=")],
   ["another mode that the file already satisfies", permissions("go-w"), permissions("o-r")],
 ])("does not run the handler for %s", async (_, before, after) => {

@@ -80,6 +80,20 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly hostEffect?: boolean;
   /**
+   * Checks whether an edit cannot change the host, although other edits of the setting can. Such an edit does not
+   * change the resource's `revision` attribute. A value is null if the setting is omitted.
+   */
+  readonly isHarmlessEdit?: (before: P | null, after: P | null) => boolean;
+  /**
+   * Declares that deleting the setting leaves its value on the host. The plan then reports that the value is no longer
+   * managed, and handlers are not triggered (rule C14). With `elements`, this also applies to elements that are removed
+   * from a list of strings. A function returns the parts of another kind of value to which it applies.
+   */
+  readonly keepsOnHost?:
+    | "value"
+    | "elements"
+    | ((before: P, after: P, setting: SettingReader) => ReleasedParts | undefined);
+  /**
    * Makes the setting write-only, so that its value is sent to the host but never stored in a plan or state. The option
    * names the computed boolean attribute that reports whether the host still has the written value.
    */
@@ -143,6 +157,14 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * installed version 1.0, and a UID matches the corresponding user name.
    */
   readonly fits?: (value: P, exact: string) => boolean;
+}
+
+/** The parts of a setting's value that an edit stops managing. */
+export interface ReleasedParts {
+  /** The old value without these parts. */
+  readonly remaining: Plain;
+  /** The names of the parts, as a plan shows them. */
+  readonly parts: readonly string[];
 }
 
 /** Describes the file system object that a step expects at a path. Conn3x uses it to detect conflicts between steps. */

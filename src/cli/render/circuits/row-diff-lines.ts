@@ -18,6 +18,7 @@ import { line, type PlanOutputLine } from "../plan-line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { differenceLines, findRevertedDifferences } from "./drift-descriptions.ts";
+import { renderRelease } from "./released-setting-lines.ts";
 import {
   asString,
   formatCompactValue,
@@ -138,7 +139,7 @@ function renderChangedSettings(
   after: Value,
   expand: boolean,
 ): readonly PlanOutputLine[] {
-  const [old, now] = [getEntries(before), getEntries(after)];
+  const [old, now] = [new Map(getEntries(before)), getEntries(after)];
   const kind = kinds.get(change.type);
   const edited = listSettingsInReasons(change);
   // Hide computed settings that the user did not change. They are "known after apply" only because the apply re-reads
@@ -148,6 +149,13 @@ function renderChangedSettings(
     kind?.schema.attributes[name]?.computed === true &&
     isUnknown(now.get(name) ?? before);
   const settings = listConfigurableSettings(change);
+  const releases = new Map<string, readonly PlanOutputLine[]>();
+  for (const name of settings) {
+    const release = renderRelease(change, name);
+    if (release === undefined) continue;
+    releases.set(name, release.lines);
+    old.set(name, release.remaining);
+  }
   const differing = settings.filter(
     (name) => valuesDiffer(old.get(name), now.get(name)) && !isComputedOnApply(name),
   );
@@ -165,7 +173,7 @@ function renderChangedSettings(
     .flat()
     .map(({ text, remedy }) => (remedy === undefined ? text : `${text} ${remedy}`));
   const onlyOne = differing.length === 1 && reverted.size === 0;
-  const withheld = settings.filter((name) => isWithheldByImport(change, name));
+  const withheld = settings.filter((name) => !releases.has(name) && isWithheldByImport(change, name));
   return [
     ...(copied === undefined ? withheld.map(() => withheldLine(change)) : []),
     ...differenceLines(sentences, expand),
@@ -192,10 +200,11 @@ function renderChangedSettings(
     ...settings.flatMap((name) =>
       kind?.schema.attributes[name]?.writeOnly !== undefined &&
       edited.has(name) &&
-      ![...differing, ...withheld].includes(name)
+      ![...differing, ...withheld, ...releases.keys()].includes(name)
         ? [line(0, "~", `${name} (sensitive) changes`)]
         : [],
     ),
+    ...[...releases.values()].flat(),
   ];
 }
 

@@ -38,6 +38,7 @@ export const groupSettings = {
   members: stringList({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The complete list of users that have this group as a supplementary group. Any other members are removed. If omitted, membership is not managed, so you can set it with `groups` in `user` steps.",
     check: each(checkAccountName),

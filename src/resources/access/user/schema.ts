@@ -75,6 +75,7 @@ export const userSettings = {
   }),
   group: string({
     ...observedOptional,
+    keepsOnHost: "value",
     description:
       "The name of the primary group, which must already exist. If omitted, a new user's primary group has the same name as the user and is created if necessary.",
     check: checkAccountName,
@@ -94,6 +95,7 @@ export const userSettings = {
   }),
   comment: string({
     ...observedOptional,
+    keepsOnHost: "value",
     description: "The full name or description of the user, which is stored in the GECOS field.",
     check: validatePasswdField,
   }),
@@ -107,6 +109,7 @@ export const userSettings = {
   }),
   shell: string({
     ...observedOptional,
+    keepsOnHost: "value",
     description: "The absolute path of the login shell.",
     check: validatePasswdPath,
   }),
@@ -114,6 +117,7 @@ export const userSettings = {
     ...observedOptional,
     sensitive: true,
     writeOnly: "password_intact",
+    keepsOnHost: "value",
     description:
       "The password hash in crypt(5) format, as printed by `openssl passwd -6`, or `*` for no password. The hash never appears in a plan, the state or the process list. With an external engine, this setting requires OpenTofu or Terraform 1.11 or newer. If omitted, a new user has no password but can log in with an SSH key. To set only the initial password, list this setting in `drift.ignore`.",
     check: (hash) =>
@@ -130,11 +134,13 @@ export const userSettings = {
   }),
   locked: bool({
     ...observedOptional,
+    keepsOnHost: "value",
     description:
       "Whether the password is locked, as with `passwd -l`. If sshd uses PAM, the user can still log in with an SSH key. Use `expires` to block key logins as well.",
   }),
   expires: string({
     ...observedOptional,
+    keepsOnHost: "value",
     description:
       "The date on which the account expires, such as `2030-12-31`, or `never`. The user cannot log in on or after that date (UTC).",
     check: validateExpiry,

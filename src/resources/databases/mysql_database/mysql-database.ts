@@ -63,6 +63,7 @@ const charsetSetting = (description: string) =>
   string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description,
     equivalent: (a, b) => normaliseCharsetName(a) === normaliseCharsetName(b),
     check: nameValidator(64),

@@ -61,6 +61,7 @@ export const databaseSettings = {
   extensions: stringList({
     optional: true,
     observed: true,
+    keepsOnHost: "elements",
     description:
       "The extensions to install in the database, together with their dependencies. Conn3x never drops an extension.",
     equivalent: isSameSet,

@@ -6,6 +6,7 @@ export const passwordSettings = (description: string, check?: (password: string)
     optional: true,
     sensitive: true,
     writeOnly: "password_intact",
+    keepsOnHost: "value",
     description: `${description} The password is never stored in a plan or the state, and can be an ephemeral value. If omitted, the current password is left unchanged.`,
     check: (password) => (password === "" ? "must not be empty" : check?.(password)),
   }),

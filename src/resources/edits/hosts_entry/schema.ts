@@ -41,6 +41,7 @@ export const hostsEntrySettings = {
     optional: true,
     observed: true,
     equivalent: haveEquivalentItems,
+    keepsOnHost: "value",
     description:
       "The complete list of aliases to write after the host name in `/etc/hosts`. If this setting is omitted, any existing aliases keep their current addresses.",
     check: (names, show) => names.map((name) => checkHostName(name, show)).find(Boolean),

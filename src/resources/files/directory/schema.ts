@@ -53,6 +53,8 @@ export const directorySettings = {
   keep: stringList({
     optional: true,
     equivalent: isSameSet,
+    // Only the removal of an entry can expose files to `purge` or `recurse`.
+    isHarmlessEdit: (before, after) => (before ?? []).every((entry) => after?.includes(entry)),
     description:
       "Additional paths that `purge` and `recurse` skip, including all of their contents. Each path is absolute or relative to the directory. The wildcards `*`, `?` and `[…]` work as in the `-path` test of find(1), so `*` also matches slashes.",
     check: checkKeepPatterns,

@@ -41,6 +41,7 @@ export const permissionsSettings = {
   mode: string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The permissions, either as an octal mode such as `0640` or as a symbolic chmod(1) mode such as `go-w`, `u-s` or `u=rwX,g=rX,o=`. Write `a+x` instead of `+x`, which depends on the umask. If this setting is omitted, the mode is left unchanged.",
     check: checkMode,
@@ -50,12 +51,14 @@ export const permissionsSettings = {
   owner: {
     ...owner,
     computed: false,
+    keepsOnHost: "value" as const,
     description:
       "The name or numeric ID of the owner. If this setting is omitted, the owner is left unchanged.",
   },
   group: {
     ...group,
     computed: false,
+    keepsOnHost: "value" as const,
     description:
       "The name or numeric ID of the group. If this setting is omitted, the group is left unchanged.",
   },

@@ -61,10 +61,16 @@ export const treeSettings = {
   }),
   owner: string({
     optional: true,
+    keepsOnHost: "value",
     description: `${owner.description} This setting applies to the copied files and directories.`,
     check: owner.check!,
   }),
-  group: string({ optional: true, description: group.description, check: group.check! }),
+  group: string({
+    optional: true,
+    keepsOnHost: "value",
+    description: group.description,
+    check: group.check!,
+  }),
   purge: bool({
     optional: true,
     default: false,

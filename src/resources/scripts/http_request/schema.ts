@@ -19,6 +19,7 @@ import { comparisonSettings } from "../custom/comparison.ts";
 import { checkJsonPath } from "../custom/json-path.ts";
 import { defaultReadTimeout } from "../custom/read-scripts.ts";
 import { scriptSettings } from "../custom/schema.ts";
+import { findReleasedMembers } from "./released-members.ts";
 
 const methods = ["PUT", "PATCH", "POST"];
 
@@ -44,6 +45,7 @@ export const httpRequestSettings = {
   body: string({
     required: true,
     observed: true,
+    keepsOnHost: findReleasedMembers,
     description: "The request body, which is also the expected response to `GET`.",
   }),
   ...comparisonSettings("json_subset"),

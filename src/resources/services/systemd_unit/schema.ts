@@ -32,11 +32,13 @@ export const unitSettings = {
   enabled: bool({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description: "Whether the unit starts at boot. If unset, the unit is neither enabled nor disabled.",
   }),
   running: bool({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description: "Whether the unit is running. If unset, the unit is neither started nor stopped.",
   }),
   on_remove: onRemove,

@@ -35,6 +35,7 @@ export const alternativesSettings = {
   priority: number({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The priority of the alternative in automatic mode. Defaults to the priority that is already registered, or to 50 for a new alternative.",
     check: wholeNumber(-(2 ** 31)),
@@ -42,6 +43,7 @@ export const alternativesSettings = {
   followers: stringMap({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       'Secondary links that are switched together with the generic link, as a map from link to target, such as `{ "/usr/bin/javac" = "/opt/jdk/bin/javac" }`. If this is not set, the registered links are kept.',
     check: entries(hostPath, hostPath),

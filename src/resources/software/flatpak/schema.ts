@@ -41,6 +41,7 @@ export const flatpakSettings = {
   commit: string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The commit to install, as listed by `flatpak remote-info --log`. If this is not set, the step installs the latest commit and does not manage later updates.",
     check: matching(/^[0-9a-f]{64}$/, "64 hexadecimal digits"),

@@ -77,6 +77,7 @@ export const packageSettings = {
     observed: true,
     oneOf: "names",
     inheritsHostValue: true,
+    keepsOnHost: "elements",
     description:
       "The names of packages to install or remove in one transaction. The order does not matter. Removing a name from the list does not uninstall that package.",
     check: (names, show) =>

@@ -36,6 +36,7 @@ export const snapSettings = {
   channel: string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The channel to track, such as `1.30/stable`. A risk level such as `edge` is short for `latest/edge`. If this is not set, a new snap uses its default channel, and an installed snap keeps its current channel.",
     check: matching(/^\w[\w.-]*(\/\w[\w.-]*){0,2}$/, 'a channel such as "latest/stable"'),
@@ -50,6 +51,7 @@ export const snapSettings = {
   hold: bool({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "Whether to hold automatic refreshes of the snap. This requires snapd 2.58 or later. If this is not set, the current hold is not changed.",
   }),

@@ -31,6 +31,7 @@ export const filesystemSettings = {
   label: string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The label of the file system. Changing it does not reformat the device. If unset, the existing label is kept.",
     check: matching(/^(?:\w[\w.+-]*)?$/, 'a label that contains only letters, digits, "_", ".", "+" and "-"'),

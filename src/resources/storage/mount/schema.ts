@@ -71,6 +71,7 @@ export const mountSettings = {
   pass: number({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The order in which `fsck` checks the file system at boot: 1 for first, 2 for later, or 0 for no check. If unset, a new entry uses 0 and an existing entry keeps its value.",
     check: (pass) =>

@@ -16,6 +16,7 @@ export const swapSettings = {
   size: string({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "The size of the swap file, such as `512M` or `2G`. It must be a multiple of 1 MiB. When the size changes, Conn3x creates the new file before it deactivates the old one. Leave it unset for a device, or to keep the size of an existing file.",
     check(size) {

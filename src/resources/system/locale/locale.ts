@@ -48,6 +48,7 @@ const localeSettings = {
   default: bool({
     optional: true,
     observed: true,
+    keepsOnHost: "value",
     description:
       "Whether this locale is the system default (`LANG`). A change takes effect at the next login. If unset, the default locale is not changed.",
   }),
