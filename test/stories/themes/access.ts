@@ -50,7 +50,7 @@ const ssh: Theme = {
   templates: [
     [
       "authorized_key",
-      { user: ["plain", "deploy"], key: [...keys, keys.join("\n")], options: optional(["no-pty"]) },
+      { user: ["plain", "deploy"], key: [...keys, keys.join("\n")], options: optional("no-pty") },
     ],
     [
       "sshd",
