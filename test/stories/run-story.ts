@@ -59,6 +59,11 @@ class StoryRun {
   async play(story: Story): Promise<void> {
     let { steps } = story;
     await this.converge(steps);
+    // Most events would leave a conflict in place, so the story continues without the steps that cause it.
+    while (this.applied === 0 && steps.length > 1) {
+      steps = steps.slice(0, -1);
+      await this.converge(steps);
+    }
     for (const event of story.events) {
       this.transcript += `\n# ${JSON.stringify(event)}\n`;
       steps = applyEvent(steps, event);

@@ -70,6 +70,8 @@ export function applyEvent(steps: readonly Step[], event: StoryEvent): readonly 
     case "flip":
       return steps.with(position, { ...chosen, when: chosen.when === false });
     case "change":
+      // The setting belongs to the kind of one step, so the index does not wrap around.
+      if (position !== event.index) return steps;
       return steps.with(position, withSetting(chosen, event.setting, event.value));
     case "move": {
       const other = event.target % steps.length;
