@@ -21,6 +21,7 @@ import { createKeyedMutex } from "./concurrency.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
+import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { planResource } from "./plan/plan-resource.ts";
@@ -110,6 +111,7 @@ export function createProvider({
     sharesOwnership,
     objects: createWrittenObjects(names),
     changedLocks: new Set(),
+    deliveries: new DeliveryRegistry(),
     writes: createWriteGuard(),
     restarts: createRestartTracker(),
     stopping: stopping.signal,

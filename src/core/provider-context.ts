@@ -14,6 +14,7 @@ import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { type ProviderSshSettings, resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
+import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
@@ -25,6 +26,8 @@ export interface ProviderContext {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
+  /** The original context, if `facts` hides the later edits of delivered files. */
+  readonly unconcealed?: ProviderContext;
   readonly names: CanonicalNameCache;
   /** The registry that identifies the machine behind each host address. */
   readonly machines: MachineRegistry;
@@ -47,6 +50,7 @@ export interface ProviderContext {
   readonly objects: WrittenObjectTracker;
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
+  readonly deliveries: DeliveryRegistry;
   readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */

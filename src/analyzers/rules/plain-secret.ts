@@ -23,6 +23,7 @@ const excludedSettings = [
   "before",
   "ssh",
   "managed",
+  "later_edits",
 ];
 
 export const plainSecret: BuiltInRule = {

@@ -20,7 +20,7 @@ import {
  * The settings that are left out of the generated TypeScript settings types. Users pass them as step options, or the
  * compiler sets them.
  */
-const stepOptions = ["ssh", "drift", "when", "on_remove", "managed", "removed_later"];
+const stepOptions = ["ssh", "drift", "when", "on_remove", "managed", "removed_later", "later_edits"];
 const commonAttributes = ["id", "revision", "skipped", "applied"];
 
 export function constructKinds(form: GeneratedModuleVariant): string {

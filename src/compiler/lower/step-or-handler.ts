@@ -23,6 +23,7 @@ import { buildLoginBlock, circuitHostTarget, type SshTargetHost } from "../hosts
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
+import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
 import { buildLaterRemovals } from "./pending-package-removals.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
@@ -67,6 +68,8 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the paths that other steps manage on the host.",
   removed_later:
     "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
+  later_edits:
+    "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };
@@ -105,6 +108,8 @@ export function lowerStep(
     scope,
     report,
   );
+  const edits = buildLaterEdits(step, scope, circuit, drift);
+  const withEdits = edits === undefined ? resolved : withAttribute(resolved, edits);
   const resolveOptional = (written: Expression | undefined) =>
     written && resolveExpression(written, scope, report);
   return {
@@ -122,7 +127,7 @@ export function lowerStep(
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
     }),
     forEach: buildForEach(step, setting, context),
-    body: withLogin(withCrossStepArgument(resolved, step, scope, context), step, host, scope, context),
+    body: withLogin(withCrossStepArgument(withEdits, step, scope, context), step, host, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
   };

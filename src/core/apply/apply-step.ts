@@ -13,6 +13,8 @@ import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { inheritProvenance, recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
+import { applyLaterEdits } from "../later-edits/apply-edits.ts";
+import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -60,7 +62,14 @@ export async function applyStep(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   try {
-    const work = createStepApply(context, kind, request);
+    const concealed = concealLaterEdits(
+      context,
+      kind,
+      request.prior,
+      request.planned,
+      request.plannedPrivate,
+    );
+    const work = createStepApply(concealed, kind, request);
     const applying = withApplyLock(context, work.session, kind, work.desired, () => applyLocked(work));
     return await applying.catch((error: unknown) => buildStepFailure(work, error));
   } catch (error) {
@@ -128,7 +137,8 @@ async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
   if (moved && !recreate) await assertUnchangedSincePlan(context, kind, session, request);
   reportBegin(work, { found, machine, recreate });
   const localRequest = dropPriorIfMoved(request, recreate);
-  const outcome = await settle(converge({ ...work, request: localRequest }, found));
+  const local = { ...work, request: localRequest };
+  const outcome = await settle(converge(local, found).then((result) => applyLaterEdits(local, result)));
   const started =
     outcome.status === "fulfilled"
       ? kind.starts?.(desired, found, outcome.value.facts, getStoredSettings(kind, localRequest))
@@ -170,7 +180,13 @@ export async function buildStepResponse(
     const recorded = recordAppliedMembers(work, localRequest, { before: before.found, state }, data);
     return {
       state,
-      private: encodePrivate(kind.schema, { ...recorded, secrets, claimed, exact: after.exact }),
+      private: encodePrivate(kind.schema, {
+        ...recorded,
+        secrets,
+        claimed,
+        exact: after.exact,
+        editedFiles: after.editedFiles,
+      }),
       diagnostics: warnings,
       ...(after.idle && { idle: true }),
     };

@@ -1,4 +1,5 @@
 /** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -16,6 +17,7 @@ import { assertAdoptable } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { type AnyStepImplementation, exactNames } from "../read/step-facts.ts";
+import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -62,6 +64,8 @@ export interface ConvergeResult {
   readonly idle?: boolean;
   /** Whether the object needed no operation when the step began. */
   readonly wasUpToDate?: boolean;
+  /** The delivered files that later steps edit. */
+  readonly editedFiles?: EditedFileRecords;
 }
 
 /**

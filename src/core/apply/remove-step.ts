@@ -8,6 +8,8 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
+import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
   recordRemovedMembers,
   withDeclaredMembers,
@@ -44,6 +46,8 @@ export async function removeStep(
   const prior = plainObject(request.prior);
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   if (getKeepReason(kind, prior, data) !== undefined) return deletedResponse(request);
+  // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.
+  if (editsDeliveredFile(context, kind, request.prior, "restored")) return deletedResponse(request);
   const warnings: Diagnostic[] = [];
   const note = (warning: Diagnostic) => warnings.push(warning);
   const progress = { done: 0, stopping: context.stopping, isQuiet: request.sensitive === true, note };
@@ -62,8 +66,9 @@ export async function removeStep(
     // The host's machine ID has changed, so this is a different machine and there is nothing to delete.
     if (isAnotherMachine(data, machine)) return deletedResponse(request);
     const removal = { kind, prior, data, request, session };
+    const concealed = concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate);
     const left = await withApplyLock(context, session, kind, prior, () =>
-      removeLocked(context, removal, progress),
+      removeLocked(concealed, removal, progress),
     );
     return prependDiagnostics(
       warnings,

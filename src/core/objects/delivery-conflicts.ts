@@ -7,8 +7,10 @@ import { at } from "../../values/path.ts";
 import type { DeliveredEntry } from "../../values/schema/schema.ts";
 import { hasConflictingValues } from "./object-identity.ts";
 import {
+  adviseOnLaterEdit,
   findPathTypeConflicts,
   hasSensitivePath,
+  isKeptEdit,
   knownSetting,
   type PathRequirement,
 } from "./path-conflicts.ts";
@@ -67,7 +69,9 @@ function toRequirement({ claim, entries }: CopiedDirectory, name: string): PathR
 /** Compares a step with the entry that is copied to the same path, and with the entries below it. */
 function checkEntry(directory: CopiedDirectory, name: string, other: PathRequirement): readonly Diagnostic[] {
   const copied = toRequirement(directory, name);
-  const property = findDifference(directory.claim.instance, directory.entries.get(name)!, other);
+  const property = isKeptEdit(copied, other)
+    ? undefined
+    : findDifference(directory.claim.instance, directory.entries.get(name)!, other);
   return [
     ...findPathTypeConflicts([copied, other]),
     ...(property === undefined ? [] : [entryConflictError(copied, other, property)]),
@@ -167,7 +171,7 @@ function entryConflictError(copied: PathRequirement, other: PathRequirement, pro
   return errorDiagnostic(
     code,
     summary,
-    `On ${formatEndpoint(other.endpoint)}, ${describeInstance(copied.instance)} copies ${path}, and ${describeInstance(other.instance)} changes its ${property}, so they would revert each other's changes in every run. Make the change in the source directory or the settings of the copying step, or add the path to its "exclude" list.`,
+    `On ${formatEndpoint(other.endpoint)}, ${describeInstance(copied.instance)} copies ${path}, and ${describeInstance(other.instance)} changes its ${property}, so they would revert each other's changes in every run. Make the change in the source directory or the settings of the copying step, or add the path to its "exclude" list.${adviseOnLaterEdit(copied, other)}`,
     { ...diagnosticLocation(other.instance), attribute: at(other.setting) },
   );
 }

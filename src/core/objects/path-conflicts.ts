@@ -5,6 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey, type SshEndpoint } from "../../host/login/index.ts";
+import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -76,9 +77,33 @@ export const findContentConflicts = (claims: readonly PathRequirement[]): readon
     );
     if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
     const text = writer?.whole?.text;
-    const editor = writer && here.find(({ edits }) => edits?.(text ?? new Uint8Array()));
+    const editor =
+      writer && here.find((other) => other.edits?.(text ?? new Uint8Array()) && !isKeptEdit(writer, other));
     return writer === undefined || editor === undefined ? [] : [overwrittenEditError(writer, editor)];
   });
+
+/** Checks whether a delivering step applies the edit of another step itself. Returns true if that is not known yet. */
+export function isKeptEdit(writer: PathRequirement, { amends, instance, written }: PathRequirement): boolean {
+  if (writer.delivers === undefined || !amends) return false;
+  const list = knownSetting(writer.instance.planned, "later_edits");
+  if (list === undefined) return true;
+  const names = (instance.type.schema.attributes.id?.reveals ?? []).filter((name) => name !== "path");
+  return parseLaterEdits(list).some(
+    ({ type, path, settings }) =>
+      type === instance.type.name &&
+      path === written &&
+      names.every((name) => {
+        const [listed, own] = [settings[name], knownSetting(instance.planned, name)];
+        return typeof listed !== "string" || typeof own !== "string" || listed === own;
+      }),
+  );
+}
+
+/** Returns the conditions under which a delivering step keeps an edit, as the end of an error message. */
+export const adviseOnLaterEdit = (writer: PathRequirement, editor: PathRequirement): string =>
+  writer.delivers !== undefined && editor.amends
+    ? ' An edit is kept only if its step comes after the delivering step in the same circuit, writes the path in the same way, has the same "ssh" and "run_on" settings, and refers only to steps before the delivering step. Neither step may have a write-only setting.'
+    : "";
 
 function duplicateWriterError(first: PathRequirement, second: PathRequirement): Diagnostic {
   const path = [first, second].some(hasSensitivePath) ? "the same file" : describePath(second, first);
@@ -99,7 +124,7 @@ function overwrittenEditError(writer: PathRequirement, editor: PathRequirement):
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.instance)} writes the entire content of ${path}, and ${describeInstance(editor.instance)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
+    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.instance)} writes the entire content of ${path}, and ${describeInstance(editor.instance)} edits part of it, so they would revert each other's changes in every run. ${advice}${adviseOnLaterEdit(writer, editor)}`,
     { ...diagnosticLocation(editor.instance), attribute: at(editor.setting) },
   );
 }

@@ -24,6 +24,8 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { recordStoredProvenance } from "../claims/provenance.ts";
+import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import { editsDeliveredFile, getPlanSchema } from "../later-edits/plan-edits.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
@@ -56,9 +58,17 @@ export async function planResource(context: ProviderContext, request: PlanReques
     recordPlannedMembers(context, kind, request, planned);
     recordStoredProvenance(context, kind, request);
     const [checkResult, removalResult] = await Promise.all([
-      checkPlan(context, kind, { ...request, ...outcome, local }),
+      checkPlan(concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate), kind, {
+        ...request,
+        ...outcome,
+        local,
+      }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
+    // The current content of a file that an earlier step delivers again does not affect the edit.
+    const checked = editsDeliveredFile(context, kind, planned, "pending")
+      ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
+      : checkResult.diagnostics;
     const besides = [removalResult?.besides, checkResult.besides].flatMap(visibleSideEffects);
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.
@@ -77,7 +87,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...getKeepDecision(kind, request, decision),
       },
-      diagnostics: [...diagnostics, ...checkResult.diagnostics, ...(removalResult?.diagnostics ?? [])],
+      diagnostics: [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])],
       requiresReplace: decision.requiresReplace,
       private: withShownRemovals(
         kind,
@@ -208,7 +218,8 @@ async function decideChange(
     sensitive: sensitivePaths,
     writeOnlyEdits: isNull(prior) ? [] : await writeOnlyEdits(hashes, kind, config, data),
   };
-  const outcome = decide({ ...kind, plan }, subject);
+  const schema = getPlanSchema(kind, prior, config, data);
+  const outcome = decide({ ...kind, schema, plan }, subject);
   if (subject.writeOnlyEdits!.length === 0) return outcome;
   const same = await findUnchangedSecrets(
     hashes,
@@ -217,7 +228,7 @@ async function decideChange(
     { prior, applied, planned: outcome.planned },
     data,
   );
-  return same.size === 0 ? outcome : decide({ ...kind, plan }, { ...subject, sameSecrets: same });
+  return same.size === 0 ? outcome : decide({ ...kind, schema, plan }, { ...subject, sameSecrets: same });
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
  * @module Refreshes one instance from its host.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
@@ -17,6 +18,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
+import { concealInFacts, refreshRecords } from "../later-edits/conceal-edits.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
@@ -68,7 +70,7 @@ export async function readResource(
     const known = { applied, data: { ...before, ...(machine && { machine }), ...getReadEndpoint(request) } };
     const response = isAnotherMachine(data, machine)
       ? replacedMachineResponse(request, session)
-      : await buildReadResponse(context, request, kind, { ...known, session }, found);
+      : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
     return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
   } catch (error) {
     return unreadResponse(request, readFailureDiagnostic(error));
@@ -168,6 +170,29 @@ const isPartlyCreated = (
   data.holderMade === true &&
   found.state === "present" &&
   kind.createsContainer?.(found) === false;
+
+/** Builds the refresh response without reporting the later edits of delivered files as drift. */
+async function buildConcealedResponse(
+  context: ProviderContext,
+  request: ReadRequest,
+  kind: AnyStepImplementation,
+  known: { readonly applied: Value; readonly data: PrivateData; readonly session: Session },
+  found: ReadResult<unknown>,
+): Promise<ReadResponse> {
+  const { applied, data, session } = known;
+  if (data.editedFiles === undefined) return buildReadResponse(context, request, kind, known, found);
+  const object = plainObject(applied);
+  const records = await refreshRecords(context, { session, kind, object }, found, data.editedFiles);
+  const edits = object.later_edits ?? null;
+  const concealed = concealInFacts(kind, object, found, { before: edits, after: edits, records });
+  return buildReadResponse(
+    context,
+    request,
+    kind,
+    { ...known, data: { ...data, editedFiles: records } },
+    concealed,
+  );
+}
 
 /**
  * Builds the refresh response from the data read from the host. An object is only reported as deleted if it is

@@ -1,10 +1,12 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
+
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApplyContext } from "../apply/converge.ts";
+import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { prepareForPipeline } from "./pipeline-operations.ts";
@@ -35,6 +37,8 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): StepApply
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
     return undefined;
+  // The later edits of a delivered file must be applied before the next step.
+  if (hasLaterEdits(request.prior, request.planned)) return undefined;
   // Do not batch steps that are read over a separate SSH channel. The read that verifies a change could run before the
   // change itself.
   if (kind.facts.ownChannel !== undefined) return undefined;

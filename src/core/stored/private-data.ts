@@ -3,6 +3,7 @@
  * The plugin protocol only passes the refreshed state to a plan, so this data is needed to distinguish configuration
  * changes from drift. Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
  */
+
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
@@ -11,6 +12,7 @@ import { memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
 
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
@@ -60,6 +62,8 @@ export interface PrivateData {
    * treated as configuration changes.
    */
   readonly imported?: boolean;
+  /** The delivered files that later steps edit. */
+  readonly editedFiles?: EditedFileRecords | undefined;
 }
 
 export const noPrivateData: PrivateData = {
@@ -86,6 +90,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
+  if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
   if (data.applied.size > 0) {
     json.applied = Object.fromEntries(
       [...data.applied].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
@@ -120,6 +125,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     existedBefore: typeof existed === "boolean" ? existed : undefined,
     secrets: toStringMap(json.secrets),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
+    ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),
     ...(json.holder_made === true ? { holderMade: true } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),

@@ -173,7 +173,7 @@ const withUnknownAsNull = (object: PlainObject): PlainObject =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, hasUnknown(value) ? null : value]));
 
 function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
-  { read, import: importHooks }: StepDefinition<S, F, Q, A>,
+  { read, delivery, import: importHooks }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
   const { query, followUp, exists, isPresent, values, exactNames, fingerprint, isUnconfirmed } = read;
@@ -195,6 +195,10 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       exists &&
       ((facts, object, wasCreated) =>
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
+    delivery: delivery && {
+      ...delivery,
+      getDesiredHash: ({ settings, name }) => delivery.getDesiredHash({ ...requests.object(settings), name }),
+    },
     isPresent: isPresent && ((facts) => isPresent({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
     refreshWarnings: read.warnings && ((facts, object) => read.warnings!(readRequest(facts, object)) ?? []),

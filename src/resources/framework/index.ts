@@ -210,3 +210,4 @@ export {
 } from "./setting-diagnostics.ts";
 
 export * from "./toolkit.ts";
+export { describeLaterEdits, laterEdits } from "./later-edits.ts";

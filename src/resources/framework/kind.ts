@@ -17,6 +17,7 @@ import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { Claim, ImplicitParent } from "./claim.ts";
 import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
 import type { FactQuery, FollowUpFactQuery, ReadResult, RealNames } from "./fact-query.ts";
+import type { DeliveryHooks } from "./later-edits.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { DataLossDeclaration, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
@@ -161,6 +162,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly program?: string;
   readonly facts: FactQuery<F, S>;
   readonly followUp?: FollowUpFactQuery<F>;
+  /** Defined if later steps may edit the files that the step delivers. */
+  readonly delivery?: DeliveryHooks<PlainObject, F>;
   /**
    * Converts the data read from the host into refreshed setting values. If a value on the host is equivalent to the
    * stored value, the stored value is kept to avoid a spurious diff.

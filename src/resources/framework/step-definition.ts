@@ -19,6 +19,7 @@ import type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
+import type { DeliveryHooks } from "./later-edits.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
@@ -81,6 +82,8 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly removal?: RemovalHooks<NoInfer<S>, NoInfer<F>, N>;
   /** Hooks that parse an import ID. Define them to support importing existing objects. */
   readonly import?: ImportHooks<NoInfer<S>, N>;
+  /** Lets later steps edit the files that the step delivers. The kind must also declare `later_edits`. */
+  readonly delivery?: DeliveryHooks<Planned<NoInfer<S>>, NoInfer<F>>;
   /** Adjusts how plans display the object. */
   readonly display?: DisplayHooks<NoInfer<S>>;
   /** Controls how the operations are batched and how their results are interpreted. */

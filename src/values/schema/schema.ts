@@ -194,6 +194,10 @@ export interface Occupant<N extends string = string> {
   readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
+  /** Whether the step edits part of a file in a way that an earlier step that delivers the file can repeat. */
+  readonly amends?: boolean;
+  /** Set if later steps may edit the files of this step. Lists the settings that provide the content of those files. */
+  readonly delivers?: readonly string[];
   /**
    * Defined for steps that copy a known list of entries into this directory. Returns the entries by relative path. The
    * result is empty while the list is unknown.

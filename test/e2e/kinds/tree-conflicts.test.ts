@@ -20,7 +20,6 @@ step "change" {\n${kind} {\npath = "${root}/app.conf"\n${settings}\n}\n}`,
   }
 
   test.each([
-    ["line", 'line = "b=2"'],
     ["file", 'content = "b=2"'],
     ["permissions", 'mode = "0600"'],
   ])("is rejected before any change if the tree would undo the %s step", async (kind, settings) => {

@@ -407,9 +407,10 @@ describe("steps that manage the same path", () => {
     expect(validate(circuit(line("x"), line("y"))).values).toEqual([]);
   });
 
-  it("conflict if one writes the whole file and the other changes a line in it", () => {
+  it("conflict if one writes the whole file after the other has changed a line in it", () => {
     const line = 'line {\n path = "/srv//x"\n line = "not in it"\n}';
-    expect(validate(circuit(file, line)).values).toMatchObject([{ summary: "Conflicting file contents" }]);
+    expect(validate(circuit(line, file)).values).toMatchObject([{ summary: "Conflicting file contents" }]);
+    expect(validate(circuit(file, line)).values).toEqual([]);
   });
 });
 

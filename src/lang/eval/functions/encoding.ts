@@ -1,22 +1,12 @@
 /** @module Implements the encoding and decoding functions for Base64, JSON, CSV, URLs and gzip. */
+
 import { constants, crc32, deflateRawSync, gunzipSync } from "node:zlib";
-import { BigFloat } from "../../../values/big-float.ts";
+import { impliedValue } from "../../../values/json/implied-value.ts";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText, parseJson } from "../../../values/json/json-text.ts";
-import { isJsonArray, type Json } from "../../../values/json/json-tree.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType, listOf, objectOf, stringType } from "../../../values/type.ts";
-import {
-  boolValue,
-  isUnknown,
-  nullValue,
-  numberValue,
-  objectValue,
-  stringValue,
-  tupleValue,
-  unknownValue,
-  type Value,
-} from "../../../values/value.ts";
+import { isUnknown, stringValue, unknownValue, type Value } from "../../../values/value.ts";
 import {
   type EagerFunction,
   type FunctionError,
@@ -128,19 +118,6 @@ function jsonPrefix(value: Value): { readonly prefix?: string } {
   const { kind } = value.type;
   if (kind === "list" || kind === "set" || kind === "tuple") return { prefix: "[" };
   return kind === "map" || kind === "object" ? { prefix: "{" } : {};
-}
-
-/** Converts parsed JSON to an HCL value and infers its type, as `jsondecode` does. Arrays become tuples. */
-function impliedValue(json: Json): Value {
-  if (json === null) return nullValue(dynamicType);
-  if (typeof json === "string") return stringValue(json);
-  if (typeof json === "boolean") return boolValue(json);
-  if (json instanceof BigFloat) return numberValue(json);
-  if (isJsonArray(json)) return tupleValue(json.map(impliedValue));
-  const entries = Object.entries(json).map(
-    ([name, inner]) => [name.normalize("NFC"), impliedValue(inner)] as const,
-  );
-  return objectValue(new Map(entries));
 }
 
 const jsondecode: EagerFunction = {

@@ -16,6 +16,7 @@ import {
   type Desired,
   defineStep,
   deleteWholeFile,
+  describeLaterEdits,
   describeNonFile,
   describePathConflict,
   errorAt,
@@ -76,6 +77,17 @@ export const fileKind = defineStep({
   delete: deleteWholeFile,
   removal: { checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path) },
   import: pathImport,
+  delivery: {
+    getDesiredHash: ({ settings: { sha256 }, name }) =>
+      name === "" && typeof sha256 === "string" ? sha256 : undefined,
+    getHash: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
+    withHash({ facts, sha256 }) {
+      if (facts.kind !== "file") return facts;
+      const { content: _content, ...rest } = facts;
+      return { ...rest, sha256 };
+    },
+  },
+  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
   execution: { batch: pathBatch },
 });
 

@@ -10,6 +10,7 @@ import {
   follow,
   group,
   isPlainObject,
+  laterEdits,
   type Occupant,
   onRemove,
   owner,
@@ -47,7 +48,12 @@ export type FileSettings = typeof fileSettings;
 export const fileSettings = {
   path: absolutePath<ContentSettingName | "drift" | "follow">((known) => {
     const whole = getEnforcedContent(known);
-    return { fileType: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
+    return {
+      fileType: "file",
+      followsLinks: known("follow") === true,
+      delivers: contentSettings,
+      ...(whole && { whole }),
+    };
   }),
   content: string({
     optional: true,
@@ -110,6 +116,7 @@ export const fileSettings = {
     description:
       "Whether the file still contains the `secret_content` that Conn3x wrote. It is false if the content was changed outside Conn3x, and null if `secret_content` is not set.",
   }),
+  later_edits: laterEdits,
   on_remove: onRemove,
 };
 

@@ -7,6 +7,7 @@ import {
   checkGlob,
   fileMode,
   group,
+  laterEdits,
   onRemove,
   owner,
   string,
@@ -31,6 +32,7 @@ export const treeSettings = {
     fileType: "directory",
     followsLinks: known("follow") === true,
     fills: true,
+    delivers: ["source"],
     entries: () => listDeliveredEntries(known("files"), known("source")),
   })),
   source: string({
@@ -87,5 +89,6 @@ export const treeSettings = {
       "A map of the copied entries, keyed by relative path. Each value has the form `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
   }),
   extra,
+  later_edits: laterEdits,
   on_remove: onRemove,
 };

@@ -23,6 +23,7 @@ import {
   defineStep,
   definiteValue,
   describeEach,
+  describeLaterEdits,
   findKeyPathLockout,
   hasUnknown,
   type PlanContext,
@@ -101,11 +102,24 @@ export const treeKind = defineStep({
   apply: (request) => updateTree(withEditedFiles(request), request.facts, request.prior),
   delete: removeTree,
   import: pathImport,
+  delivery: {
+    getDesiredHash({ settings, name }) {
+      const entry = parseManifest(settings).get(name);
+      return entry?.type === "file" ? entry.sha256 : undefined;
+    },
+    getHash: ({ facts, name }) =>
+      facts.entries.get(name)?.link ? undefined : facts.entries.get(name)?.sha256,
+    withHash: ({ facts, name, sha256 }) => ({
+      ...facts,
+      entries: new Map(facts.entries).set(name, { ...facts.entries.get(name)!, sha256 }),
+    }),
+  },
   display: {
-    hidden: ["managed"],
+    hidden: ["managed", "later_edits"],
     details: ({ before, after }) => [
       ...describePurgedEntries(before, after),
       ...describeChangedPaths(before, after),
+      ...describeLaterEdits(before, after),
     ],
   },
 });

@@ -398,7 +398,11 @@ export const occupiesSystemFilePart =
  */
 export const occupiesFilePart =
   <L, V>(part: FilePart<L, V>): Occupies<FilePartSettingName<L, V> | "follow"> =>
-  (known) => ({ ...occupiesSystemFilePart(part)(known), followsLinks: known("follow") === true });
+  (known) => ({
+    ...occupiesSystemFilePart(part)(known),
+    followsLinks: known("follow") === true,
+    amends: true,
+  });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */
 export function checkPresence<C extends Pick<CommonFilePartSettings, "state">>(

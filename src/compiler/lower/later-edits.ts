@@ -1,0 +1,228 @@
+/**
+ * @module Builds the list of later steps that edit a file that a step delivers, such as a `line` after a `tree`.
+ * The provider receives one instance at a time and a resource cannot refer to later steps, so the settings of those steps
+ * are copied into the delivering step. A step is left out if it refers to values that are not available there. The plan
+ * then rejects the pair.
+ */
+
+import type { SourceRange } from "../../diagnostics/source.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
+import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
+import { buildFirstHost } from "./host-order.ts";
+import { resolveExpression } from "./resolve-references.ts";
+import { rewriteExpression } from "./rewrite-expression.ts";
+import type { CircuitNameScope } from "./scope.ts";
+import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
+
+/** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
+const keyVariable = "conn3x_key";
+const valueVariable = "conn3x_value";
+const editVariable = "conn3x_edit";
+
+/** A step that delivers files, with the values that are needed to select and compile its later edits. */
+interface DeliveringStep {
+  readonly step: StepDeclaration;
+  /** The `path` setting as it is written. */
+  readonly path: Expression;
+  readonly isDirectory: boolean;
+  readonly scope: CircuitNameScope;
+  readonly build: SyntaxNodeBuilder;
+}
+
+/**
+ * Builds the `later_edits` argument of a step that delivers files.
+ *
+ * @param scope the scope of the step's own settings
+ * @param drift the step's `drift` block, including the settings in `ignore_changes`
+ * @returns undefined if the step delivers no files, ignores their content, or no later step can edit them
+ */
+export function buildLaterEdits(
+  step: StepDeclaration,
+  scope: CircuitNameScope,
+  circuit: CircuitDeclaration,
+  drift: Block | undefined,
+): Attribute | undefined {
+  const occupant = step.kind && getPathOccupant(step.kind.schema);
+  if (occupant?.delivers === undefined) return undefined;
+  const path = findArgument(step.settings, "path");
+  if (path === undefined || toleratesDrift(drift, occupant.delivers) || setsWriteOnly(step)) return undefined;
+  const build = buildAt(step.settings!);
+  const delivering = { step, path, isDirectory: occupant.fills === true, scope, build };
+  const lists = circuit.steps
+    .slice(circuit.steps.indexOf(step) + 1)
+    .flatMap((other) => buildEdits(other, delivering) ?? []);
+  if (lists.length === 0) return undefined;
+  const all = build.call("flatten", build.tuple(lists));
+  // Use null for an empty list, so that a step whose files turn out not to be edited has no change in its state.
+  const nonEmpty = build.forTuple({
+    valueName: editVariable,
+    collection: build.tuple([all]),
+    value: build.path(editVariable),
+    condition: build.not(
+      build.parentheses(build.equal(build.call("length", build.path(editVariable)), build.number(0))),
+    ),
+  });
+  return build.attribute(
+    "later_edits",
+    lists.every(isSingleEdit) ? build.tuple(lists) : build.call("one", nonEmpty),
+  );
+}
+
+const isSingleEdit = ({ kind }: Expression): boolean => kind === "call";
+
+const findArgument = (block: Block | undefined, name: string): Expression | undefined =>
+  block?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
+    ?.expression;
+
+/** Checks whether a step has a write-only setting, whose value and hash must not be stored. */
+const setsWriteOnly = ({ kind, settings }: StepDeclaration): boolean =>
+  Object.entries(kind!.schema.attributes).some(
+    ([name, { writeOnly }]) => writeOnly && findArgument(settings, name),
+  );
+
+/** Checks whether a `drift` block may leave changes to one of the named settings in place. */
+function toleratesDrift(drift: Block | undefined, names: readonly string[]): boolean {
+  const mode = findArgument(drift, "mode");
+  if (mode !== undefined && literalString(mode) !== "enabled") return true;
+  const ignore = findArgument(drift, "ignore");
+  let isIgnored = false;
+  if (ignore !== undefined)
+    rewriteExpression(ignore, (node) => {
+      isIgnored ||= names.includes(literalString(node) ?? "");
+      return undefined;
+    });
+  return isIgnored;
+}
+
+/** Builds the edit or the list of edits that a later step contributes, or undefined if it contributes none. */
+function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Expression | undefined {
+  const { step, scope, build } = delivering;
+  const path = findEditedPath(other, delivering);
+  if (path === undefined || !isDelivered(delivering, inlineSettings(path, step))) return undefined;
+  const problems: unknown[] = [];
+  const report = (problem: unknown) => problems.push(problem);
+  const { forEach, when } = other;
+  const each =
+    forEach === undefined
+      ? { key: scope.hostName, value: scope.host }
+      : {
+          key: (at: SyntaxNodeBuilder) => at.path(keyVariable),
+          value: (at: SyntaxNodeBuilder) => at.path(valueVariable),
+        };
+  const resolve = (expression: Expression) =>
+    resolveExpression(inlineSettings(expression, step), { ...scope, each }, report);
+  const conditions = [
+    ...(when === undefined ? [] : [build.call("coalesce", resolve(when.expression), build.keyword(true))]),
+    ...(other.runOnce && !step.runOnce ? [buildIsFirstHost(delivering)] : []),
+  ];
+  const edit = encodeEdit(other, resolve(path), resolve, build);
+  // The edit is the value of the outermost expression, so that it is only evaluated if all conditions hold.
+  const selected =
+    conditions.length === 0
+      ? edit
+      : build.forTuple({
+          valueName: editVariable,
+          collection: conditions.reduce(
+            (collection, condition) =>
+              build.forTuple({
+                valueName: editVariable,
+                collection,
+                value: build.path(editVariable),
+                condition,
+              }),
+            build.tuple([build.keyword(true)]),
+          ),
+          value: edit,
+        });
+  const all =
+    forEach === undefined
+      ? selected
+      : build.forTuple({
+          keyName: keyVariable,
+          valueName: valueVariable,
+          collection: resolve(forEach),
+          value: selected,
+        });
+  return problems.length === 0 ? all : undefined;
+}
+
+const buildIsFirstHost = ({ scope, build }: DeliveringStep): Expression =>
+  build.call("contains", build.call("keys", buildFirstHost(scope.circuit, build)), scope.hostName(build));
+
+/** Returns the path of the file that a step edits, or undefined if the delivering step cannot or need not apply it. */
+function findEditedPath(other: StepDeclaration, { step }: DeliveringStep): Expression | undefined {
+  const { kind, settings } = other;
+  if (kind === undefined || !getPathOccupant(kind.schema)?.amends || setsWriteOnly(other)) return undefined;
+  if (getText(other.ssh?.range) !== getText(step.ssh?.range) || getText(other.runOn) !== getText(step.runOn))
+    return undefined;
+  return findArgument(settings, "path");
+}
+
+const getText = (range: SourceRange | undefined): string | undefined =>
+  range?.file.text.slice(range.start, range.end).replace(/\s+/g, " ");
+
+/** Replaces references to the delivering step's own arguments, such as `step.code.path`, with their expressions. */
+const inlineSettings = (expression: Expression, step: StepDeclaration): Expression =>
+  step.forEach !== undefined
+    ? expression
+    : rewriteExpression(expression, (node, bound) => {
+        if (node.kind !== "attributeAccess" || node.object.kind !== "attributeAccess") return undefined;
+        const { object: root, name } = node.object;
+        if (root.kind !== "variable" || root.name !== "step" || name !== step.name || bound.size > 0)
+          return undefined;
+        const own = findArgument(step.settings, node.name);
+        return own && buildAt(node).parentheses(own);
+      });
+
+/** Checks whether the way in which two paths are written proves that the step delivers the edited path. */
+function isDelivered({ path: root, isDirectory }: DeliveringStep, path: Expression): boolean {
+  const [outer, inner] = [root, path].map((one) => removeExtraSlashes(spell(one))) as [string, string];
+  // `each` has a different value in each step.
+  if (outer.includes("\0") && /\beach\b/.test(outer)) return false;
+  const name = getDeliveredName(outer, inner);
+  return name !== undefined && (name !== "") === isDirectory;
+}
+
+/** Returns the literal text of a path, with the source code of each other part between NUL characters. */
+function spell(expression: Expression): string {
+  if (expression.kind === "parentheses") return spell(expression.inner);
+  const code = (range: SourceRange) => `\0${getText(range)}\0`;
+  if (expression.kind !== "template") return code(expression);
+  return expression.parts
+    .map((part) =>
+      part.kind === "literal"
+        ? part.value
+        : part.kind === "interpolation"
+          ? spell(part.expression)
+          : code(part),
+    )
+    .join("");
+}
+
+/** Builds one element of `later_edits`, in the format that `parseLaterEdits` reads. */
+function encodeEdit(
+  { kind, settings }: StepDeclaration,
+  path: Expression,
+  resolve: (expression: Expression) => Expression,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const { type, schema } = kind!;
+  const written = settings!.body.items.filter(
+    (item): item is Attribute => item.kind === "attribute" && Object.hasOwn(schema.attributes, item.name),
+  );
+  const select = (affectsHost: boolean) =>
+    build.object(
+      Object.fromEntries(
+        written
+          .filter(({ name }) => (schema.attributes[name]!.hostEffect !== false) === affectsHost)
+          .map(({ name, expression }) => [name, resolve(expression)]),
+      ),
+    );
+  return build.call(
+    "jsonencode",
+    build.object({ type: build.string(type), path, settings: select(true), options: select(false) }),
+  );
+}

@@ -1,0 +1,100 @@
+/**
+ * @module Applies the edits of later steps to the files that a step has just delivered, and records the result. The
+ * later steps then find their edits in place, whether or not the plan changes them and whichever engine runs it.
+ */
+import { getHostIdentity } from "../../host/login/index.ts";
+import {
+  findOutdatedFiles,
+  isSameEdit,
+  type LaterEdit,
+  parseLaterEdits,
+} from "../../resources/framework/later-edits.ts";
+import { groupBy } from "../../values/group-by.ts";
+import type { ConvergeResult, StepApplyContext } from "../apply/converge.ts";
+import { performOperations } from "../apply/perform-operations.ts";
+import { beginWriting } from "../apply/preflight-check.ts";
+import { InstanceFailure } from "../provider-context.ts";
+import type { EditedFileRecord } from "../stored/edited-file-records.ts";
+import { decodePrivate } from "../stored/private-data.ts";
+import { getHostHash, getLaterEdits, getName, hasLaterEdits } from "./conceal-edits.ts";
+import { toEditStep } from "./edit-step.ts";
+
+/**
+ * Applies the later edits of the files that a step delivers, and adds their records to the result of the step.
+ *
+ * @throws InstanceFailure if an edit that succeeded in an earlier run fails
+ */
+export async function applyLaterEdits(
+  work: StepApplyContext,
+  result: ConvergeResult,
+): Promise<ConvergeResult> {
+  const { context, session, kind, desired, request } = work;
+  if (kind.delivery === undefined || !hasLaterEdits(request.prior, request.planned)) return result;
+  const [before, after] = [getLaterEdits(request.prior), getLaterEdits(request.planned)];
+  const old = decodePrivate(kind.schema, request.plannedPrivate).editedFiles;
+  for (const path of findOutdatedFiles(before, after))
+    if (old?.has(path)) context.deliveries.on(session).restored.add(path);
+  const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];
+  for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
+    const name = getName(desired, path);
+    const delivered =
+      name === undefined ? undefined : kind.delivery.getDesiredHash({ settings: desired, name });
+    const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
+    if (delivered !== undefined)
+      outcomes.push({ path, delivered, isComplete: await applyEdits(work, edits, proven) });
+    // The step has removed the file. The edits must create it or fail, because their own steps may not run.
+    else if (old?.has(path)) await applyEdits(work, edits, proven);
+  }
+  if (outcomes.length === 0) return result;
+  const found = await (context.unconcealed ?? context).facts.read(session, kind, desired, "verify");
+  const records = outcomes.map(({ path, delivered, isComplete }): [string, EditedFileRecord] => [
+    path,
+    { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
+  ]);
+  return { ...result, editedFiles: new Map(records) };
+}
+
+/**
+ * Applies edits in order, and returns whether all of them succeeded. A new edit may need something that a step in
+ * between provides, such as a user or a validator. If it fails, it is left to its own step, which reports the error.
+ *
+ * @param proven the edits that have succeeded before. Their own steps may not run, so a failure is thrown.
+ */
+async function applyEdits(
+  work: StepApplyContext,
+  edits: readonly LaterEdit[],
+  proven: readonly LaterEdit[],
+): Promise<boolean> {
+  let isComplete = true;
+  for (const edit of edits) {
+    try {
+      await applyEdit(work, edit);
+    } catch (error) {
+      if (!(error instanceof InstanceFailure) || work.context.stopping.aborted) throw error;
+      if (proven.some((other) => isSameEdit(edit, other))) throw explainFailure(work, edit, error);
+      isComplete = false;
+    }
+  }
+  return isComplete;
+}
+
+async function applyEdit({ context, session, progress }: StepApplyContext, edit: LaterEdit): Promise<void> {
+  const step = toEditStep(context.kinds, edit);
+  if (step === undefined) return;
+  const { kind, object } = step;
+  const operations = kind.operate(object, await context.facts.read(session, kind, object, "act"));
+  if (operations.length === 0) return;
+  beginWriting(context, session);
+  await context.restarts.track(getHostIdentity(session), undefined, () =>
+    performOperations(session, operations, progress),
+  );
+}
+
+function explainFailure(
+  { context }: StepApplyContext,
+  { type, path }: LaterEdit,
+  { diagnostic: { attribute: _ofOtherStep, ...diagnostic } }: InstanceFailure,
+): InstanceFailure {
+  const cause = `A later ${context.kinds.get(type)!.name} step edits ${path}, and its edit could not be applied again after this step had delivered its files. Change or remove that step, then apply again.`;
+  return new InstanceFailure({ ...diagnostic, detail: `${diagnostic.detail}\n\n${cause}` });
+}

@@ -1,0 +1,136 @@
+/**
+ * @module Hides the later edits of a file from the step that delivers it, so that they do not count as drift. An edit
+ * is hidden only while the file is exactly as the edits left it. Any other change makes the step deliver it again.
+ */
+import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { findOutdatedFiles, parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { getDeliveredName } from "../../values/schema/file-roles.ts";
+import type { Value } from "../../values/value.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { FactReader } from "../read/fact-reader.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import type { EditedFileRecords } from "../stored/edited-file-records.ts";
+import { decodePrivate } from "../stored/private-data.ts";
+import { toEditStep } from "./edit-step.ts";
+
+/** Returns the `later_edits` of a resource, or null if the resource is null or has no such setting. */
+export function getLaterEdits(object: Value): Plain {
+  const list = getFields(object)?.get("later_edits");
+  return list === undefined ? null : toPlain(list);
+}
+
+/** Checks whether later steps edit the files of any of these versions of a resource. */
+export const hasLaterEdits = (...objects: readonly Value[]): boolean =>
+  objects.some((object) => getLaterEdits(object) !== null);
+
+/** Returns a path relative to the `path` of a delivering step, or undefined if the path is outside it. */
+export const getName = ({ path: root }: PlainObject, path: string): string | undefined =>
+  typeof root === "string" ? getDeliveredName(removeExtraSlashes(root), path) : undefined;
+
+/** Returns the hash of a delivered file on the host, or undefined if there is no such file. */
+export function getHostHash(
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  found: ReadResult<unknown>,
+  path: string,
+): string | undefined {
+  const name = getName(object, path);
+  return name === undefined || found.state !== "present"
+    ? undefined
+    : kind.delivery!.getHash({ facts: found.facts, name });
+}
+
+/** The stored and the planned edits of one delivering step. */
+interface EditHistory {
+  readonly before: Plain;
+  readonly after: Plain;
+  readonly records: EditedFileRecords | undefined;
+}
+
+/** Returns facts in which each file that is as its edits left it has the hash of its delivered content. */
+export function concealInFacts<F>(
+  kind: AnyStepImplementation,
+  settings: PlainObject,
+  found: ReadResult<F>,
+  { before, after, records }: EditHistory,
+): ReadResult<F> {
+  if (found.state !== "present") return found;
+  const { getDesiredHash, withHash } = kind.delivery!;
+  const outdated = findOutdatedFiles(before, after);
+  let facts: unknown = found.facts;
+  for (const path of new Set([before, after].flatMap(parseLaterEdits).map((edit) => edit.path))) {
+    const [name, record, actual] = [
+      getName(settings, path),
+      records?.get(path),
+      getHostHash(kind, settings, found, path),
+    ];
+    if (name === undefined || actual === undefined) continue;
+    const isConcealed =
+      actual === record?.edited && !outdated.includes(path) && actual !== getDesiredHash({ settings, name });
+    facts = withHash({ facts, name, sha256: isConcealed ? record.delivered : actual });
+  }
+  // The cast is safe because the hook returns facts of the same kind.
+  return { ...found, facts: facts as F };
+}
+
+/**
+ * Returns a context in which the facts of one delivering step do not show the later edits. The context is returned
+ * unchanged if the step has no later edits.
+ *
+ * @param planned the planned or configured resource. For a deletion, it is the same as `prior`.
+ */
+export function concealLaterEdits(
+  context: ProviderContext,
+  kind: Kind,
+  prior: Value,
+  planned: Value,
+  privateData: Uint8Array,
+): ProviderContext {
+  if (kind.role !== "step" || kind.delivery === undefined || !hasLaterEdits(prior, planned)) return context;
+  const records = decodePrivate(kind.schema, privateData).editedFiles;
+  const history = { before: getLaterEdits(prior), after: getLaterEdits(planned), records };
+  const read: FactReader["read"] = async (session, queried, object, purpose) => {
+    const found = await context.facts.read(session, queried, object, purpose);
+    return queried.type === kind.type ? concealInFacts(kind, object, found, history) : found;
+  };
+  return { ...context, facts: { read }, unconcealed: context };
+}
+
+/**
+ * Completes the records of files whose edits were left to their own steps. Once those steps have made their edits, the
+ * file on the host is recorded as the result. Also registers the changed files, which the run will deliver again.
+ */
+export async function refreshRecords(
+  { facts, kinds, deliveries }: ProviderContext,
+  {
+    session,
+    kind,
+    object,
+  }: { readonly session: Session; readonly kind: AnyStepImplementation; readonly object: PlainObject },
+  found: ReadResult<unknown>,
+  records: EditedFileRecords,
+): Promise<EditedFileRecords> {
+  const completed = new Map(records);
+  for (const [path, record] of records) {
+    const actual = getHostHash(kind, object, found, path);
+    if (record.edited !== undefined) {
+      if (actual !== record.edited) deliveries.on(session).pending.add(path);
+      continue;
+    }
+    const steps = parseLaterEdits(object.later_edits).flatMap((edit) =>
+      edit.path === path ? (toEditStep(kinds, edit) ?? []) : [],
+    );
+    const operations = await Promise.all(
+      steps.map(async (step) =>
+        step.kind.operate(step.object, await facts.read(session, step.kind, step.object, "verify")),
+      ),
+    );
+    if (operations.flat().length === 0) completed.set(path, { ...record, edited: actual });
+  }
+  return completed;
+}

@@ -1,0 +1,100 @@
+/**
+ * @module Declares the `later_edits` setting and the hooks of the kinds that deliver files, such as `file` and `tree`.
+ * The compiler passes the later steps that edit a delivered file to the delivering step, which applies their edits
+ * itself whenever it writes the file. See `src/core/later-edits`.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { groupBy } from "../../values/group-by.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { parseJson } from "../../values/json/json.ts";
+import { asObject, type JsonObject } from "../../values/json/json-tree.ts";
+import type { Plain } from "../../values/plain-data.ts";
+import { stringList } from "../../values/schema/schema.ts";
+import type { PlanDetail } from "./plan-display.ts";
+
+/** The `later_edits` setting. A kind that declares it must also set `Occupant.delivers` and define `delivery`. */
+export const laterEdits = stringList({
+  optional: true,
+  hostEffect: false,
+  description:
+    "The later steps that edit a file that this step delivers, each encoded as JSON. This step applies their edits again whenever it writes the file, and does not report them as drift. Conn3x sets this value automatically.",
+});
+
+/** One element of `later_edits`: an instance of a later step that changes part of a file. */
+export interface LaterEdit {
+  /** The resource type of the step, such as `conn3x_line`. */
+  readonly type: string;
+  /** The normalised path of the file. */
+  readonly path: string;
+  /** The settings that determine the result of the edit. */
+  readonly settings: JsonObject;
+  /** The settings that only determine how the edit is made, such as `validate`. */
+  readonly options: JsonObject;
+}
+
+/** Parses the value of `later_edits`. Elements that are unknown or malformed are omitted. */
+export const parseLaterEdits = (list: Plain | undefined): readonly LaterEdit[] =>
+  Array.isArray(list) ? list.flatMap((text) => (typeof text === "string" ? parseLaterEdit(text) : [])) : [];
+
+function parseLaterEdit(text: string): readonly LaterEdit[] {
+  try {
+    const { type, path, settings, options } = asObject(parseJson(text));
+    if (typeof type !== "string" || typeof path !== "string") return [];
+    return [
+      { type, path: removeExtraSlashes(path), settings: asObject(settings), options: asObject(options) },
+    ];
+  } catch {
+    return [];
+  }
+}
+
+/** Checks whether two edits have the same result. */
+export const isSameEdit = (a: LaterEdit, b: LaterEdit | undefined): boolean =>
+  a.type === b?.type && a.path === b.path && isDeepStrictEqual(a.settings, b.settings);
+
+/**
+ * Returns the paths of the files that must be delivered again, because one of their edits was changed, removed or moved.
+ * An edit that is added after the existing ones is applied to the file as it is.
+ */
+export function findOutdatedFiles(before: Plain | undefined, after: Plain | undefined): readonly string[] {
+  const planned = groupBy(parseLaterEdits(after), ({ path }) => path);
+  return [...groupBy(parseLaterEdits(before), ({ path }) => path)].flatMap(([path, edits]) =>
+    edits.every((edit, i) => isSameEdit(edit, planned.get(path)?.[i])) ? [] : [path],
+  );
+}
+
+/** Returns a plan line for each file whose later edits have changed. */
+export function describeLaterEdits(
+  before: { readonly later_edits?: Plain | undefined },
+  after: { readonly later_edits?: Plain | undefined },
+): readonly PlanDetail[] {
+  // A sensitive or unknown list is passed in as a placeholder string, so the files cannot be named.
+  if ([before, after].some(({ later_edits: list }) => typeof list === "string")) return [];
+  const outdated = findOutdatedFiles(before.later_edits, after.later_edits);
+  const extended = findOutdatedFiles(after.later_edits, before.later_edits).filter(
+    (path) => !outdated.includes(path),
+  );
+  return [
+    ...outdated.map(
+      (path): PlanDetail => ["~", `${path} is restored, and any remaining later steps edit it again`],
+    ),
+    ...extended.map((path): PlanDetail => ["~", `${path} receives the edits of later steps`]),
+  ];
+}
+
+/**
+ * The hooks of a kind that delivers files that later steps may edit. A name is a path relative to the `path` of the
+ * step. It is empty if the step delivers a single file.
+ *
+ * @template O the settings of the step
+ * @template F the facts of the step
+ */
+export interface DeliveryHooks<O, F> {
+  /** Returns the SHA-256 of the content that the step delivers, or undefined if it delivers no file with that name. */
+  readonly getDesiredHash: (request: { readonly settings: O; readonly name: string }) => string | undefined;
+  /** Returns the SHA-256 of a file on the host, or undefined if it is not a regular file. */
+  readonly getHash: (request: { readonly facts: F; readonly name: string }) => string | undefined;
+  /** Returns the facts with another hash for a file, and without its content, because an edit may be sensitive. */
+  readonly withHash: (request: { readonly facts: F; readonly name: string; readonly sha256: string }) => F;
+}

@@ -1,0 +1,93 @@
+/** End-to-end tests for steps that edit a file that an earlier step delivers. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+
+const deliverers = {
+  file: (root: string) => `file {\npath = "${root}/app.conf"\ncontent = file("site/app.conf")\n}`,
+  tree: (root: string) => `tree {\npath = "${root}"\nsource = "site"\n}`,
+};
+
+const editors = {
+  line: (path: string, value: string) => `line {\npath = "${path}"\nregexp = "^a="\nline = "a=${value}"\n}`,
+  ini: (path: string, value: string) => `ini {\npath = "${path}"\nkey = "a"\nvalue = "${value}"\n}`,
+};
+
+describeLab("a later edit of a delivered file", () => {
+  const lab = labHosts(1);
+
+  for (const [deliverer, editor, tags] of [
+    ["tree", "line", []],
+    ["file", "ini", ["exhaustive"]],
+    ["tree", "ini", ["exhaustive"]],
+    ["file", "line", ["exhaustive"]],
+  ] as const)
+    test(`wins throughout the life cycle of ${deliverer} and ${editor}`, {
+      tags: [...tags],
+      timeout: 240_000,
+    }, async () => {
+      const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${editor}`];
+      const path = `${root}/app.conf`;
+      const { directory, run } = createCircuitFixture(
+        lab,
+        `step "deliver" {\n${deliverers[deliverer](root)}\n}\n# EDIT`,
+      );
+      const circuit = join(directory, "main.circuit.hcl");
+      const template = readFileSync(circuit, "utf8");
+      const setEdit = (value: string, when = "") =>
+        writeFileSync(
+          circuit,
+          template.replace("# EDIT", `step "edit" {\n${when}\n${editors[editor](path, value)}\n}`),
+        );
+      const setSource = (text: string) => writeFileSync(join(directory, "site/app.conf"), text);
+      mkdirSync(join(directory, "site"));
+      setSource("a=1\nb=1\n");
+      const events: readonly [name: string, change: () => unknown, expected: string][] = [
+        ["create", () => setEdit("2"), "a=2\nb=1\n"],
+        ["drift", () => host.must(`echo c=1 >>${path}`), "a=2\nb=1\n"],
+        ["change the source", () => setSource("a=1\nb=2\n"), "a=2\nb=2\n"],
+        ["change the edit", () => setEdit("3"), "a=3\nb=2\n"],
+        ["skip the edit", () => setEdit("3", "when = false"), "a=1\nb=2\n"],
+        ["enable the edit", () => setEdit("3", "when = true"), "a=3\nb=2\n"],
+        ["remove the edit", () => writeFileSync(circuit, template), "a=1\nb=2\n"],
+        ["add the edit", () => setEdit("4"), "a=4\nb=2\n"],
+      ];
+      for (const [name, change, expected] of events) {
+        await change();
+        const output = await run("apply -auto-approve");
+        expect(await host.must(`cat ${path}`), `${name}: ${output}`).toBe(expected);
+        await run("plan -detailed-exitcode");
+      }
+      await run("destroy -auto-approve");
+      await host.must(`test ! -e ${path}`);
+    });
+
+  test.for([{ name: "embedded", program: undefined }, ...findEngines().slice(0, 1)])(
+    "applies several edits and hides a sensitive one with the $name engine",
+    { tags: ["exhaustive"], timeout: 240_000 },
+    async ({ name, program }) => {
+      const [host, root] = [lab.hosts[0]!, `/srv/several-${name}`];
+      const { directory, run } = createCircuitFixture(
+        lab,
+        `step "config" {\nfile {\npath = "${root}/\${host.name}.conf"\ncontent = file("source")\n}\n}
+step "lines" {\nfor_each = toset(["x"])\nline {\npath = step.config.path\nline = each.key\n}\n}
+step "token" {\nini {\npath = "${root}/\${host.name}.conf"\nkey = "a"\nvalue = sensitive("HUSH")\n}\n}`,
+      );
+      const option = program === undefined ? "" : ` -engine=${program}`;
+      for (const [source, drift] of [
+        ["a=1\n", ":"],
+        ["a=1\n", `sed -i '$a z' ${root}/*.conf`],
+        ["a=1\nb=1\n", ":"],
+      ] as const) {
+        writeFileSync(join(directory, "source"), source);
+        await host.must(drift);
+        expect(await run(`apply -auto-approve${option}`)).not.toContain("HUSH");
+        expect(await host.must(`cat ${root}/*.conf`)).toBe(`${source.replace("a=1", "a=HUSH")}x\n`);
+        await run(`plan -detailed-exitcode${option}`);
+      }
+    },
+  );
+});
