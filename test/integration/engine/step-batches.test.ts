@@ -161,7 +161,12 @@ test.each<[string, readonly string[], readonly number[], string?]>([
     [2],
   ],
   ["consecutive new files", [file("f", 'mode = "0600"'), file("g"), file("d/h"), file("i")], [4]],
-  ["a line that an earlier step writes", [file("f"), line("f", "x", "backup = true")], [2]],
+  [
+    "a line that an earlier step writes",
+    [`drift {\nmode = "warn"\n}\n${file("f")}`, line("f", "x", "backup = true")],
+    [2],
+  ],
+  ["a file that a later step edits, which is applied alone", [file("f"), line("f", "y")], []],
   ["one file under two names", [line("d/f", "1"), line("l/f", "2")], [2], "mkdir d; ln -s d l"],
   [
     "a directory that an earlier file step created",
