@@ -188,7 +188,8 @@ test.each<[string, readonly string[], readonly number[], string?]>([
   ],
   [
     "an edit that undoes an earlier one",
-    [line("f", "a"), replace("f", "a", "b"), line("f", "c")],
+    // The plan rejects these edits unless the first step tolerates being undone.
+    [`drift {\nmode = "disabled"\n}\n${line("f", "a")}`, replace("f", "a", "b"), line("f", "c")],
     [3],
     ": >f",
   ],

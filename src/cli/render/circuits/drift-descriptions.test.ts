@@ -70,7 +70,9 @@ const internalAttributes = [...kinds.values()].flatMap((kind) =>
 /** Returns an expected value and a drifted one. */
 function createSampleValues(name: string, { type }: AttributeSchema): readonly [Plain, Plain] {
   if (type.kind === "bool")
-    return ["exists", "automatic", "device_missing"].includes(name) ? [false, true] : [true, false];
+    return ["exists", "automatic", "device_missing", "replaced"].includes(name)
+      ? [false, true]
+      : [true, false];
   if (type.kind === "number") return [0, 2];
   if (type.kind === "list") return [[], ["a"]];
   if (type.kind === "map") return [{ a: "directory" }, { a: "directory with mode 0777" }];
