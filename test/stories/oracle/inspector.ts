@@ -26,7 +26,9 @@ export function startInspector(host: LabHost): Inspector {
   const root = realpathSync(host.rootDirectory);
   const { base } = JSON.parse(readFileSync(join(dirname(root), "host.json"), "utf8"));
   const args = [root, join(dirname(root), "upper"), base, Object.keys(exclusions).join("|")];
-  const child = spawn("python3", ["-c", inspectorProgram, ...args], { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn("/usr/bin/python3", ["-c", inspectorProgram, ...args], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   const responses = createInterface(child.stdout)[Symbol.asyncIterator]();
   const call = async (...request: unknown[]) => {
     child.stdin.write(`${JSON.stringify(request)}\n`);
