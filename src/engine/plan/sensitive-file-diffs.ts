@@ -2,30 +2,47 @@
  * @module Hides the file diffs of a plan that could reveal a sensitive value. The provider cannot do this completely,
  * because it plans one instance at a time and OpenTofu does not tell it which values are sensitive.
  */
+import { providerSchema } from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark } from "../../values/marks.ts";
+import { isElements } from "../../values/nested-values.ts";
+import { fillPath } from "../../values/schema/attribute-flags.ts";
 import type { Value } from "../../values/value.ts";
 import type { PlannedChange } from "../plan.ts";
+
+/** The parts of a planned change that determine whether its diffs are shown. */
+export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "decision"> &
+  Partial<Pick<PlannedChange, "host">>;
 
 /**
  * Hides the diffs of each step that has a sensitive setting. If another step writes a sensitive value to the same file,
  * diffs that quote existing lines are hidden too. For example, adding a JSON member adds a comma to the previous line.
  */
-export function hideSensitiveFileDiffs(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+export function hideSensitiveFileDiffs<C extends DiffedChange>(changes: readonly C[]): readonly C[] {
   if (changes.every(({ decision }) => decision.fileDiffs === undefined)) return changes;
-  const filesWithSecrets = new Set(
-    changes
-      .filter((change) => listSecrets(change).length > 0)
-      .flatMap((change) => listAttributes(change).filter(([name]) => name === "path"))
-      .map(([, path]) => path.data),
+  const withSecrets = changes.filter((change) => listSecrets(change).length > 0);
+  const filesWithSecrets = new Set(withSecrets.flatMap(listPaths));
+  const linesByHost = new Map(
+    [...groupBy(withSecrets, ({ host }) => host ?? "")].map(([host, here]) => [
+      host,
+      here.flatMap(listSecrets).flatMap(listLines),
+    ]),
   );
   return changes.map((change) => {
     const { fileDiffs } = change.decision;
     if (fileDiffs === undefined) return change;
     const secrets = listSecrets(change);
+    // A file can have other names, so the lines themselves are searched as well.
+    const secretLines = linesByHost.get(change.host ?? "") ?? [];
     const hide = (diff: FileDiff): FileDiff => {
-      const mayQuoteSecret = diff.removedLines > 0 && filesWithSecrets.has(diff.path ?? null);
+      const quoted = diff.hunks.flatMap(({ removed }) => removed).join("\n");
+      const mayQuoteSecret =
+        diff.removedLines > 0 &&
+        (filesWithSecrets.has(removeExtraSlashes(diff.path ?? "")) ||
+          secretLines.some((line) => quoted.includes(line)));
       if (secrets.length === 0 && !mayQuoteSecret) return diff;
       const { path, ...hidden } = hideFileDiff(diff, "sensitive");
       const isPathSecret = secrets.some(({ data }) => typeof data === "string" && path?.includes(data));
@@ -35,11 +52,11 @@ export function hideSensitiveFileDiffs(changes: readonly PlannedChange[]): reado
   });
 }
 
-const listAttributes = ({ before, after }: PlannedChange): readonly (readonly [string, Value])[] =>
+const listAttributes = ({ before, after }: DiffedChange): readonly (readonly [string, Value])[] =>
   [before, after].flatMap((object) => [...(getFields(object) ?? [])]);
 
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for the write-only content of a file. */
-const listSecrets = (change: PlannedChange): readonly Value[] =>
+const listSecrets = (change: DiffedChange): readonly Value[] =>
   listAttributes(change)
     .filter(
       ([name, value]) =>
@@ -47,3 +64,30 @@ const listSecrets = (change: PlannedChange): readonly Value[] =>
         (name === "secret_intact" || (isContentAttribute(name) && containsAnyMark(value))),
     )
     .map(([, value]) => value);
+
+/** Returns the files that a step may write: its `path`, and files such as `/etc/fstab` that its kind declares. */
+function listPaths(change: DiffedChange): readonly string[] {
+  const schema = providerSchema.resources.get(change.type);
+  return [change.before, change.after].flatMap((object) => {
+    const read = (name: string) => {
+      const data = getFields(object)?.get(name)?.data;
+      return typeof data === "string" ? data : null;
+    };
+    const derived = (schema?.paths ?? []).map((path) => fillPath(schema!, path, read)?.join(""));
+    return [read("path"), ...derived].flatMap((path) => (path ? [removeExtraSlashes(path)] : []));
+  });
+}
+
+/** Shorter strings occur in unrelated lines too often. */
+const minSecretLength = 4;
+
+/** Returns the lines of all strings in a value. */
+function listLines({ data }: Value): readonly string[] {
+  if (typeof data === "string") return data.split(/\r?\n/).filter((line) => line.length >= minSecretLength);
+  if (data instanceof Map) return [...data.values()].flatMap(listLines);
+  return isElements(data) ? data.flatMap(listLines) : [];
+}
+
+/** Checks whether a change has a diff, or a secret that another change's diff could quote. */
+export const affectsFileDiffs = (change: DiffedChange): boolean =>
+  change.decision.fileDiffs !== undefined || listSecrets(change).length > 0;

@@ -12,6 +12,7 @@ import type {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
+import { hideSensitiveFileDiffs } from "../plan/sensitive-file-diffs.ts";
 import {
   deserializeDecision,
   deserializeValue,
@@ -79,8 +80,31 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
         return answer;
       },
     },
-    responses: () => calls.map((one) => serializeCall(provider, one)),
+    responses: () => withoutWriteOnlyLines(calls).map((one) => serializeCall(provider, one)),
   };
+}
+
+/** Hides the diffs that could quote a file with write-only content, because that content must never be saved. */
+function withoutWriteOnlyLines(calls: readonly ProviderCall[]): readonly ProviderCall[] {
+  const planned = calls
+    .filter((one) => one.call === "plan")
+    .map((one) => {
+      const { request, answer } = one;
+      return {
+        one,
+        type: request.type,
+        before: request.prior,
+        after: answer.planned,
+        decision: answer.decision,
+      };
+    });
+  const hidden = new Map<ProviderCall, ProviderCall>(
+    hideSensitiveFileDiffs(planned).map(({ one, decision }) => [
+      one,
+      { ...one, answer: { ...one.answer, decision } },
+    ]),
+  );
+  return calls.map((one) => hidden.get(one) ?? one);
 }
 
 function serializeCall(provider: Provider, one: ProviderCall): RecordedResponse {

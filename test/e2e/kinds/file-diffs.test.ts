@@ -1,4 +1,7 @@
 /** Checks that the plan shows the lines that a step changes in a file. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { nullValue } from "../../../src/values/value.ts";
@@ -53,6 +56,29 @@ describeLab("diffs of edited files", () => {
     const json = await run("plan -json");
     expect(json).toContain('"removed":["k=1","k=2"]');
     expect(text + json).not.toContain("hunter22");
+  });
+
+  test("does not quote a secret through another name of its file", async () => {
+    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; ln -sfn /srv /srv/again");
+    const { run } = createCircuitFixture(
+      lab,
+      `step "secret" {\n line {\n path = "/srv/url.conf"\n line = sensitive("url=http://hunter22@db")\n }\n drift {\n mode = "warn"\n }\n}
+step "other" {\n replace {\n path = "/srv/again/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}\n`,
+    );
+    const text = await run("plan");
+    expect(text).toContain("1 line removed and 1 line added, not shown");
+    expect(text).not.toContain("hunter22");
+  });
+
+  test("does not save the lines of a file with write-only content in a plan file", async () => {
+    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 640 /srv/url.conf");
+    const { run, directory } = createCircuitFixture(
+      lab,
+      `step "secret" {\n file {\n path = "/srv/url.conf"\n mode = "0640"\n secret_content = "url=http://hunter22@db\\n"\n }\n}
+step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}\n`,
+    );
+    await run("plan -out=saved");
+    expect(gunzipSync(readFileSync(join(directory, "saved"))).toString()).not.toContain("hunter22");
   });
 
   test("shows only the number of lines of a private file", async () => {

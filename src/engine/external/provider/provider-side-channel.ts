@@ -21,6 +21,11 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
+import {
+  affectsFileDiffs,
+  type DiffedChange,
+  hideSensitiveFileDiffs,
+} from "../../plan/sensitive-file-diffs.ts";
 import type { PlannedChange } from "../../plan.ts";
 import {
   deserializeDecision,
@@ -157,6 +162,20 @@ export function createProviderLog(
   const realNames = new Map<string, RealNames>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
+  const diffed: DiffedChange[] = [];
+  /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
+  const serializeEntries = () => {
+    const hidden = new Map(
+      hideSensitiveFileDiffs(diffed).map(({ decision }, i) => [diffed[i]!.decision, decision]),
+    );
+    return [...entries].flatMap(([prior, found]) =>
+      found.map(({ planned, decision }) => ({
+        prior,
+        planned,
+        decision: serializeDecision(hidden.get(decision) ?? decision),
+      })),
+    );
+  };
   const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
     const others = entries.get(prior);
     if (others === undefined) entries.set(prior, [entry]);
@@ -197,6 +216,13 @@ export function createProviderLog(
             ...(response.editedContent && { editedContent: response.editedContent }),
           });
         }
+        const change = {
+          type: request.type,
+          before: request.prior,
+          after: response.planned,
+          decision: response.decision,
+        };
+        if (affectsFileDiffs(change)) diffed.push(change);
         if (response.decision.action === "none") return response;
         addEntry(prior, {
           planned: valueKey(response.planned),
@@ -257,9 +283,7 @@ export function createProviderLog(
     desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,
     serialise: () => ({
-      decisions: [...entries].flatMap(([prior, found]) =>
-        found.map(({ planned, decision }) => ({ prior, planned, decision: serializeDecision(decision) })),
-      ),
+      decisions: serializeEntries(),
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],
