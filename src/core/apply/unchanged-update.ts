@@ -1,10 +1,12 @@
 /** @module Decides whether an update has left its object unchanged, so that the step keeps its revision (rule C5). */
+
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { writeOnlyEdits } from "../stored/write-only-settings.ts";
 import { getSshBlock } from "./apply-response.ts";
@@ -27,6 +29,8 @@ export async function isUnchangedUpdate(
   const { kind, request } = work;
   if (!wasUpToDate || hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), undefined))
     return false;
+  // The step that delivers the file has already made this step's edit, so the file has changed all the same.
+  if (editsDeliveredFile(work.context, kind, request.planned, "restored")) return false;
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   if (data.unsettled === true || adoptsDrift(work, data, state)) return false;
   return !(await mayBeChangedByEarlierStep(work, data, state));

@@ -90,4 +90,18 @@ step "token" {\nini {\npath = "${root}/\${host.name}.conf"\nkey = "a"\nvalue = s
       }
     },
   );
+
+  test("runs the handler of a replacement that the delivering step has already applied", async () => {
+    const { directory, run } = createCircuitFixture(
+      lab,
+      `step "config" {\nfile {\npath = "/srv/port.conf"\ncontent = "port=80\\n"\n}\n}
+step "port" {\nreplace {\npath = "/srv/port.conf"\nregexp = "port=80"\nreplacement = file("port")\n}\nnotify = [handler.copy]\n}
+handler "copy" {\ncommand {\nrun = "cat /srv/port.conf >>/srv/port.log"\n}\n}`,
+    );
+    for (const line of ["port=81", "port=82"]) {
+      writeFileSync(join(directory, "port"), line);
+      await run("apply -auto-approve");
+    }
+    expect(await lab.hosts[0]!.must("cat /srv/port.log")).toBe("port=81\nport=82\n");
+  });
 });
