@@ -10,9 +10,22 @@ type PlannedClaim = InstanceClaim<PlannedInstance>;
 
 const lookupKey = (host: string, key: ClaimKey): string => `${serializeClaimKey(key)} ${host}`;
 
-/** Returns a key for each outermost object that an instance claims. Instances can only conflict if they share one. */
-export const getClaimRoots = (instance: Claimant): readonly string[] =>
-  getClaims(instance).map(({ host, key }) => lookupKey(host, key.slice(0, 1)));
+/**
+ * Returns the keys under which an index stores an instance (`known`), and the keys of the instances whose claims may
+ * contradict its own (`lookups`). Claims on sibling objects, such as grants on two tables, never meet.
+ */
+export function getClaimIndexKeys(instance: Claimant): Record<"known" | "lookups", readonly string[]> {
+  const keys = getClaims(instance).map(({ host, key, value, scope }) => {
+    const own = lookupKey(host, key);
+    const ancestors = key.slice(1).map((_, i) => lookupKey(host, key.slice(0, i + 1)));
+    const coversParts = value === null || scope !== undefined;
+    return {
+      known: [own, ...ancestors.map((ancestor) => `below ${ancestor}`)],
+      lookups: [own, ...ancestors, ...(coversParts ? [`below ${own}`] : [])],
+    };
+  });
+  return { known: keys.flatMap(({ known }) => known), lookups: keys.flatMap(({ lookups }) => lookups) };
+}
 
 /** Returns a function that finds the claims on the same object as a given claim, or on an object that contains it. */
 function indexClaims<I extends Claimant>(claims: readonly InstanceClaim<I>[]) {

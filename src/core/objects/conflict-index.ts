@@ -9,7 +9,7 @@ import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
-import { findClaimConflicts, getClaimRoots } from "../claims/claim-conflicts.ts";
+import { findClaimConflicts, getClaimIndexKeys } from "../claims/claim-conflicts.ts";
 import { findEditConflicts } from "../claims/edit-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
@@ -69,16 +69,13 @@ function indexKeys(instance: PlannedInstance): {
   const claims = getPathClaims(instance);
   const searches = traversesDirectory(instance) || claims.some(({ entries }) => entries !== undefined);
   const hosts = [...new Set(claims.map(({ host }) => host))];
-  const objects = [
-    ...getIdentities(instance),
-    ...getClaimRoots(instance),
-    ...claims.map(({ path, host }) => `at ${path} ${host}`),
-  ];
+  const objects = [...getIdentities(instance), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
+  const declared = getClaimIndexKeys(instance);
   const all = hosts.map((host) => `all ${host}`);
   const searching = hosts.map((host) => `searching ${host}`);
   return {
-    known: [...objects, ...all, ...(searches ? searching : [])],
-    lookupKeys: [...objects, ...searching, ...(searches ? all : [])],
+    known: [...objects, ...declared.known, ...all, ...(searches ? searching : [])],
+    lookupKeys: [...objects, ...declared.lookups, ...searching, ...(searches ? all : [])],
   };
 }
 
