@@ -1,3 +1,8 @@
 import { valueContract } from "../file-parts.ts";
 
-export const contract = valueContract("yaml_value", "log:\n  level: first\n");
+const common = valueContract("yaml_value", "log:\n  level: first\n");
+
+export const contract: typeof common = {
+  ...common,
+  invalid: [...common.invalid, [{ document: -1 }, "document"]],
+};
