@@ -58,7 +58,8 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["permissions", { path: "/home/deploy/.ssh", owner: "root" }],
     ["permissions", { path: "/home/deploy/.ssh/authorized_keys", mode: "o+w" }],
     ["file", { path: "/home/deploy/.ssh/authorized_keys", content: "", owner: "root", mode: "0600" }],
-    ["service", { name: "sshd", enabled: false }],
+    ["service", { name: "ssh", enabled: false }],
+    ["service", { name: "sshd", running: false }],
     ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
