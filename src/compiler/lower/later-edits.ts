@@ -12,14 +12,12 @@ import { getDeliveredName, getPathOccupant } from "../../values/schema/file-role
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { buildFirstHost } from "./host-order.ts";
+import { bindLaterStepEach, keyVariable, valueVariable } from "./later-step-each.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import { rewriteExpression } from "./rewrite-expression.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
-/** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
-const keyVariable = "conn3x_key";
-const valueVariable = "conn3x_value";
 const editVariable = "conn3x_edit";
 
 /** A step that delivers files, with the values that are needed to select and compile its later edits. */
@@ -105,13 +103,7 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
   const problems: unknown[] = [];
   const report = (problem: unknown) => problems.push(problem);
   const { forEach, when } = other;
-  const each =
-    forEach === undefined
-      ? { key: scope.hostName, value: scope.host }
-      : {
-          key: (at: SyntaxNodeBuilder) => at.path(keyVariable),
-          value: (at: SyntaxNodeBuilder) => at.path(valueVariable),
-        };
+  const each = bindLaterStepEach(other, scope);
   const resolve = (expression: Expression) =>
     resolveExpression(inlineSettings(expression, step), { ...scope, each }, report);
   const conditions = [

@@ -7,15 +7,13 @@
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
+import { bindLaterStepEach, keyVariable, valueVariable } from "./later-step-each.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 const settingName = "removed_later";
 
-/** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
-const keyVariable = "conn3x_key";
-const valueVariable = "conn3x_value";
 const nameVariable = "conn3x_name";
 
 const removedStates: readonly unknown[] = ["absent", "purged"];
@@ -64,13 +62,7 @@ function buildRemovedNames(
   if (list === undefined) return undefined;
   const problems: unknown[] = [];
   const { forEach } = other;
-  const each =
-    forEach === undefined
-      ? { key: scope.hostName, value: scope.host }
-      : {
-          key: (at: SyntaxNodeBuilder) => at.path(keyVariable),
-          value: (at: SyntaxNodeBuilder) => at.path(valueVariable),
-        };
+  const each = bindLaterStepEach(other, scope);
   const resolve = (expression: Expression) =>
     resolveExpression(expression, { ...scope, where: `step "${other.name}"`, each }, (problem) =>
       problems.push(problem),
