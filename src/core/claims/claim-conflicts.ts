@@ -95,20 +95,21 @@ const describeKey = (key: ClaimKey): string =>
     .reverse()
     .join(" of ");
 
+function describeContradiction(outer: PlannedClaim, inner: PlannedClaim, object: string): string {
+  const [first, second] = [describeInstance(outer.instance), describeInstance(inner.instance)];
+  if (outer.value === null) return `${second} requires ${object}, but ${first} removes it`;
+  if (inner.value === null) return `${first} requires ${object}, but ${second} removes it`;
+  if (outer.scope === "exclusive" && outer.key.length < inner.key.length)
+    return `${second} requires ${object}, but the setting "${outer.setting}" of ${first} is a complete list that omits it`;
+  return `${first} and ${second} require different values for ${object}`;
+}
+
 function claimConflictError(outer: PlannedClaim, inner: PlannedClaim): Diagnostic {
   const isSensitive = [outer, inner].some(({ instance }) =>
     instance.marks.some(({ path: [step] }) => step === undefined || !isSecretOnly(instance, step)),
   );
   const object = isSensitive ? "the same object" : describeKey(inner.key);
-  const [first, second] = [describeInstance(outer.instance), describeInstance(inner.instance)];
-  const problem =
-    outer.value === null
-      ? `${second} requires ${object}, but ${first} removes it`
-      : inner.value === null
-        ? `${first} requires ${object}, but ${second} removes it`
-        : outer.scope === "exclusive" && outer.key.length < inner.key.length
-          ? `${second} requires ${object}, but the setting "${outer.setting}" of ${first} is a complete list that omits it`
-          : `${first} and ${second} require different values for ${object}`;
+  const problem = describeContradiction(outer, inner, object);
   return errorDiagnostic(
     "conflicting-claims",
     "Steps contradict each other",

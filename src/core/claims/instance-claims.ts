@@ -9,12 +9,12 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
-import { isSkipped, type PlannedInstance } from "../objects/planned-instance.ts";
+import { isSkipped } from "../objects/planned-instance.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** An instance whose claims can be compared with those of other instances. */
-export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted">;
+export type Claimant = InstanceObjectIdentity;
 
 /** The host of an instance. */
 interface ClaimHost {
