@@ -18,6 +18,12 @@ export interface Stage {
   canLogIn(): Promise<boolean>;
 }
 
+/**
+ * Makes logins cheaper, because a story needs about twenty. With `-r`, sshd forks for each connection without executing
+ * itself again. The message of the day would start four more programs.
+ */
+const speedUpLogins = `echo SSHD_OPTS=-r >/etc/default/ssh; sed -i /pam_motd/d /etc/pam.d/sshd; systemctl restart ssh`;
+
 /** Creates a stage on a clean host. It writes `known_hosts` to the working directory. Close its inspector after use. */
 export function createStage(host: LabHost, keyFile: string): Stage {
   const inspector = startInspector(host);
@@ -43,6 +49,7 @@ export function createStage(host: LabHost, keyFile: string): Stage {
     if (theme === current && (await restore(theme.restore))) return;
     if (current !== undefined) await host.reset();
     current = theme;
+    await host.must(speedUpLogins);
     if (theme.packages !== undefined)
       await host.must(
         `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${theme.packages}`,
