@@ -9,14 +9,22 @@ import { loadProduct } from "./product.ts";
 import { runStory, type StoryResult } from "./run-story.ts";
 import { shrinkStory } from "./shrink.ts";
 import { createStage } from "./stage.ts";
-import type { Story } from "./story.ts";
+import { type Story, withoutKills } from "./story.ts";
 import { controllerFiles } from "./themes/files.ts";
 import { themes } from "./themes/index.ts";
 
 const text = { type: "string" } as const;
 const { values: options, positionals: files } = parseArgs({
   allowPositionals: true,
-  options: { count: text, seed: text, themes: text, shrink: text, product: text, out: text },
+  options: {
+    count: text,
+    seed: text,
+    themes: text,
+    shrink: text,
+    product: text,
+    out: text,
+    "no-kill": { type: "boolean" },
+  },
 });
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
@@ -35,7 +43,8 @@ function selectStories(): readonly (readonly [string, Story])[] {
   });
   return selected.flatMap((theme) =>
     generateStories(theme, Number(options.count ?? 3), seed).map(
-      (story, index) => [`${theme.name}-${seed}-${index}`, story] as const,
+      (story, index) =>
+        [`${theme.name}-${seed}-${index}`, options["no-kill"] ? withoutKills(story) : story] as const,
     ),
   );
 }

@@ -81,3 +81,9 @@ export function applyEvent(steps: readonly Step[], event: StoryEvent): readonly 
     }
   }
 }
+
+/** Replaces each kill with a failing step. The moment of a kill varies, so only such a story is repeatable. */
+export const withoutKills = (story: Story): Story => ({
+  ...story,
+  events: story.events.map((event) => (event.type === "kill" ? { ...event, type: "fail" } : event)),
+});
