@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { checkEffect } from "./oracle/check-effect.ts";
 import { checkManualFilesSurvive, checkPlanIsComplete } from "./oracle/check-plan.ts";
 import {
+  covers,
+  deletesOnRequest,
   explainsLeftover,
   getKind,
   keepsObject,
@@ -39,7 +41,7 @@ class StoryRun {
   applied = 0;
   readonly rejections: string[] = [];
   readonly violations: Violation[] = [];
-  private readonly kept: PlannedChange[] = [];
+  private readonly attempted: PlannedChange[] = [];
   private readonly manualChanges: Record<string, string> = {};
   private steps: readonly Step[] = [];
   private output = "";
@@ -122,7 +124,7 @@ class StoryRun {
     this.configure(steps);
     const plan = await this.plan("-out=saved.plan");
     if (plan === undefined) return;
-    this.kept.push(...plan.filter(keepsObject));
+    this.attempted.push(...plan);
     this.mayHavePendingHandler = true;
     if (kills) {
       const { inspector, host } = this.stage;
@@ -136,12 +138,14 @@ class StoryRun {
 
   /** Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused. */
   private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[]> {
-    const hasWarning = /Warning: /.test(this.output);
-    this.kept.push(...plan.filter(keepsObject));
+    const planText = this.output;
+    this.attempted.push(...plan);
     const hasSucceeded = await this.run("apply", "saved.plan");
     const differences = await this.observe();
     if (differences.length > 0 && !(await this.stage.canLogIn())) {
-      const rule = hasWarning ? "G5 a lockout is not rolled back" : "G5 a new login fails without a warning";
+      const rule = /Warning: /.test(planText)
+        ? "G5 a lockout is not rolled back"
+        : "G5 a new login fails without a warning";
       throw new Violation(rule, plan.filter(modifiesHost).map(getKind));
     }
     if (!hasSucceeded) {
@@ -150,7 +154,7 @@ class StoryRun {
       throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
     }
     try {
-      checkPlanIsComplete(plan, differences);
+      checkPlanIsComplete(plan, differences, planText);
     } catch (error) {
       this.record(error);
     }
@@ -195,7 +199,7 @@ class StoryRun {
     if (plan === undefined) throw new Violation("G4 the destroy plan fails", [this.errorSummary]);
     await this.apply(plan);
     const left = (await compareSnapshots(this.stage.inspector, this.first, this.latest)).filter(
-      (difference) => !(difference.key in this.manualChanges) && !this.isKept(difference),
+      (difference) => !(difference.key in this.manualChanges) && !this.isExpected(difference),
     );
     if (left.length > 0)
       throw new Violation(
@@ -205,14 +209,16 @@ class StoryRun {
       );
   }
 
-  /** Returns whether a difference belongs to a kept object, or is the directory of a manually created file. */
-  private isKept(difference: Difference): boolean {
+  /** Returns whether a difference is a kept object, a requested deletion, or the directory of a manually created file. */
+  private isExpected(difference: Difference): boolean {
     const containsManualFile = Object.keys(this.manualChanges).some((key) =>
       key.startsWith(`${difference.key}/`),
     );
     return (
       (containsManualFile && difference.before === "absent") ||
-      this.kept.some((change) => explainsLeftover(change, difference))
+      this.attempted.filter(keepsObject).some((change) => explainsLeftover(change, difference)) ||
+      (difference.after === "absent" &&
+        this.attempted.filter(deletesOnRequest).some((change) => covers(change, difference)))
     );
   }
 }

@@ -5,7 +5,10 @@ import type { Settings, Step } from "../story.ts";
 import type { Inspector } from "./inspector.ts";
 import { Violation } from "./violation.ts";
 
-/** Returns shell conditions that are true if a step has its effect. Falsy entries are skipped. */
+/**
+ * Returns shell conditions that are true if a step has its effect. With `state = "absent"`, they must all be false.
+ * Falsy entries are skipped.
+ */
 type Reader = (settings: Settings) => readonly unknown[];
 
 const quote = (value: unknown): string => `'${String(value).replaceAll("'", `'\\''`)}'`;
@@ -62,6 +65,23 @@ const readers: Readonly<Record<string, Reader>> = {
     contains(`openssl x509 -noout -subject -in ${s.path}`, s.common_name),
     `[ "$(openssl x509 -noout -pubkey -in ${s.path})" = "$(openssl pkey -pubout -in ${s.key_path})" ]`,
   ],
+  container: (s) => {
+    const inspect = (field: string) => `podman container inspect -f '{{.${field}}}' ${s.name}`;
+    return [
+      prints(inspect("ImageName"), s.image),
+      prints(inspect("State.Running"), s.running),
+      holds(contains(inspect("Config.Env"), "A=1"), s.environment !== undefined),
+      holds(contains(inspect("Mounts"), "v0"), s.volumes !== undefined),
+    ];
+  },
+  container_network: (s) => [
+    prints(`podman network inspect -f '{{.Internal}}' ${s.name}`, s.internal ?? false),
+    prints(`podman network inspect -f '{{.Labels.tier}}' ${s.name}`, (s.labels as Settings)?.tier),
+  ],
+  container_volume: (s) => [
+    `podman volume exists ${s.name}`,
+    prints(`podman volume inspect -f '{{.Labels.tier}}' ${s.name}`, (s.labels as Settings)?.tier),
+  ],
   cron: (s) => [contains(s.crontab ? `crontab -lu ${s.crontab}` : "cat /etc/cron.d/*", s.schedule)],
   debconf: (s) => [prints(`echo GET ${s.question} | debconf-communicate`, `0 ${s.value}`)],
   divert: (s) => [prints(`dpkg-divert --truename ${s.path}`, `${s.path}.distrib`)],
@@ -69,9 +89,11 @@ const readers: Readonly<Record<string, Reader>> = {
   firewall_rule: (s) => [
     `nft list ruleset | grep -qE 'dport.* ${s.port}\\b.*${s.action === "deny" ? "drop" : "accept"}'`,
   ],
+  flatpak: (s) => [`flatpak info ${s.name}`, prints(`flatpak info -o ${s.name}`, s.remote)],
   git: (s) => [`[ "$(git -C ${s.path} rev-parse HEAD)" = "$(git -C ${s.url} rev-parse ${s.ref})" ]`],
   group: (s) => [
     `getent group ${s.name}`,
+    prints(`getent group ${s.name} | cut -d: -f3`, s.gid),
     prints(
       `getent group ${s.name} | cut -d: -f4 | tr , '\\n' | sort`,
       s.members && list(s.members).toSorted().join("\n"),
@@ -83,9 +105,7 @@ const readers: Readonly<Record<string, Reader>> = {
   known_host: (s) => [
     contains(`ssh-keygen -F ${s.name} -f ${s.user ? `~${s.user}/.ssh/` : "/etc/ssh/ssh_"}known_hosts`, s.key),
   ],
-  line: (s) => [
-    s.state === "absent" ? `! grep -E ${quote(s.regexp)} ${s.path}` : `grep -xF ${quote(s.line)} ${s.path}`,
-  ],
+  line: (s) => [`grep ${s.line === undefined ? `-E ${quote(s.regexp)}` : `-xF ${quote(s.line)}`} ${s.path}`],
   link: (s) => [prints(`readlink ${s.path}`, s.target)],
   mount: (s) => [`mountpoint ${s.path}`, `findmnt --fstab ${s.path}`],
   mysql_database: (s) => [prints(mysql(`USE ${s.name}; SELECT @@collation_database`), s.collation)],
@@ -121,6 +141,9 @@ const readers: Readonly<Record<string, Reader>> = {
   },
   postgresql_role: (s) => [
     prints(psql(`SELECT rolconnlimit FROM pg_roles WHERE rolname = '${s.name}'`), s.connection_limit),
+    ...list(s.member_of).map((role) =>
+      prints(psql(`SELECT pg_has_role('${s.name}', '${role}', 'member')`), "t"),
+    ),
   ],
   python_environment: (s) =>
     list(s.packages).map((requirement) => {
@@ -146,6 +169,8 @@ const readers: Readonly<Record<string, Reader>> = {
   timezone: (s) => [contains("readlink /etc/localtime", s.name)],
   user: (s) => [
     `id ${s.name}`,
+    prints(`id -u ${s.name}`, s.uid),
+    prints(`id -gn ${s.name}`, s.group),
     prints(`getent passwd ${s.name} | cut -d: -f7`, s.shell),
     s.create_home && `test -d ~${s.name}`,
     ...list(s.groups).map((group) => `id -nG ${s.name} | grep -qw ${group}`),
@@ -181,8 +206,9 @@ export async function checkEffect(
     const conditions = [readers[kind], isEditedLater ? undefined : contentReaders[kind]].flatMap(
       (reader) => reader?.(settings).filter(Boolean) ?? [],
     );
+    const negation = settings.state === "absent" ? "! " : "";
     for (const condition of conditions)
-      lines.push(`{ ${condition}; } >/dev/null || { echo ${kind} ${quote(condition)}; exit; }`);
+      lines.push(`${negation}{ ${condition}; } >/dev/null || { echo ${kind} ${quote(condition)}; exit; }`);
   }
   if (lines.length === 0) return;
   const { stdout, stderr } = await host.exec(lines.join("\n"));

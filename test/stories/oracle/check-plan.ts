@@ -1,4 +1,5 @@
 /** @module Compares a plan with the differences that its apply caused (G3 and G4). */
+import { basename } from "node:path";
 import { covers, getKind, modifiesHost, type PlannedChange } from "./planned-change.ts";
 import type { Difference, Snapshot } from "./snapshot.ts";
 import { Violation } from "./violation.ts";
@@ -13,12 +14,16 @@ const listLines = (state: string): readonly string[] => state.split("\n").slice(
 const hasSetId = (state: string): boolean => /^10[2-7]\d{3} /.test(state);
 
 /** Checks that the changes that cover a difference show the lines and privileges that it removes. */
-function checkDetails(difference: Difference, causes: readonly PlannedChange[]): void {
+function checkDetails(difference: Difference, causes: readonly PlannedChange[], planText: string): void {
   const { key, before, after } = difference;
   const text = JSON.stringify(causes);
   const kinds = causes.map(getKind);
   const setsMode = causes.some(({ change }) => change.after?.path === key && change.after.mode);
-  if (hasSetId(before) && after !== "absent" && !hasSetId(after) && !setsMode && !/set-?[ug]id/i.test(text))
+  const losesSetId = hasSetId(before) && after !== "absent" && !hasSetId(after);
+  const reportsLoss = planText
+    .split(/\n\n/)
+    .some((part) => /set-?[ug]id/i.test(part) && part.includes(basename(key)));
+  if (losesSetId && !setsMode && !reportsLoss)
     throw new Violation("G3 the plan omits the loss of a setuid bit", kinds, difference);
   const isHidden = causes.some(({ conn3x }) => conn3x.file_diffs?.some((diff) => diff.hidden));
   if (!key.startsWith("/") || isHidden || !kinds.every((kind) => editKinds.includes(kind))) return;
@@ -29,16 +34,20 @@ function checkDetails(difference: Difference, causes: readonly PlannedChange[]):
   if (omitted.length > 0) throw new Violation("G3 the plan omits a removed line", kinds, omitted);
 }
 
-/** Throws a Violation if the plan omits a difference, or shows a change that caused none. */
+/**
+ * Throws a Violation if the plan omits a difference, or shows a change that caused none.
+ * @param planText the printed plan, which includes the warnings that the JSON plan does not contain
+ */
 export function checkPlanIsComplete(
   plan: readonly PlannedChange[],
   differences: readonly Difference[],
+  planText: string,
 ): void {
   const changes = plan.filter(modifiesHost);
   for (const difference of differences.filter(({ key }) => !isRecord(key))) {
     const causes = changes.filter((change) => covers(change, difference));
     if (causes.length === 0) throw new Violation("G3 the plan omits a change", [difference.key], difference);
-    checkDetails(difference, causes);
+    checkDetails(difference, causes, planText);
   }
   const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
   const idle = changes.filter(

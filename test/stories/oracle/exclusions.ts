@@ -11,5 +11,7 @@ export const exclusions: Readonly<Record<string, string>> = {
   "/var/lib/dpkg/(.*-old|lock.*|triggers)|/var/lib/apt/(lists|periodic)":
     "dpkg and apt keep backups, locks and indexes.",
   "/var/lib/(postgresql|mysql)": "The servers write continuously, so the themes compare their catalogues.",
+  "/var/lib/(containers|flatpak)|/etc/containers/networks|/root/\\.local":
+    "Podman and Flatpak keep private stores and locks, so the themes compare their listings.",
   ".*/\\.git/(index|FETCH_HEAD|logs)": "Git refreshes these files when it reads a repository.",
 };

@@ -28,6 +28,10 @@ export const keepsObject = ({ conn3x: { keeps, effect } }: PlannedChange): boole
   keeps !== "same_object" &&
   (keeps !== undefined || ["kept", "forgotten", "runs"].includes(effect));
 
+/** Returns whether a change deletes its object because of `on_remove`, which also applies to objects that existed before. */
+export const deletesOnRequest = ({ change, conn3x }: PlannedChange): boolean =>
+  change.before?.on_remove === "delete" && ["removed", "replaced"].includes(conn3x.effect);
+
 const accountFiles = "/etc/(passwd|group|shadow|gshadow|subuid|subgid)";
 const unit = "unit:<name>.*|/etc/systemd/system/(.*/)?<name>.*|/etc/systemd/system/[^/]*\\.wants";
 const sshDirectory = "/home/<user>/\\.ssh";
@@ -45,12 +49,16 @@ const footprints: Readonly<Record<string, string>> = {
   authorized_key: `${sshDirectory}(/authorized_keys)?`,
   certificate: "<path>|<key_path>",
   command: "<creates>",
+  container: "container:<name>",
+  container_network: "network:<name>",
+  container_volume: "volume:<name>",
   cron: "/etc/cron\\.d/.*<name>|/var/spool/cron/crontabs/<crontab>",
   custom: "/srv/story/<name>",
   debconf: "debconf",
   divert: "<path>(\\.distrib)?|/var/lib/dpkg/diversions",
   filesystem: "<device>",
   firewall_rule: "nft|/etc/nftables.*|/etc/conn3x.*|/etc/systemd/system/.*(conn3x|nftables|\\.wants).*",
+  flatpak: "flatpak:<name>",
   group: `group:<name>|${accountFiles}`,
   hostname: "hostname|/etc/(hostname|hosts)",
   hosts_entry: "/etc/hosts",

@@ -25,6 +25,7 @@ SELECT 'grant:default', defaclobjtype, defaclacl FROM pg_default_acl ORDER BY 2;
 END`,
   templates: [
     ["postgresql_role", { name: ["r0", "r1", "r2"], login: optional(true, false), connection_limit: limit }],
+    ["postgresql_role", { name: ["r1", "r2"], member_of: [[], ["r0"]] }],
     ["postgresql_database", { name: ["d1"], owner: optional("r0"), connection_limit: limit }],
     ["postgresql_grant", { role: ["r0"], database: ["d0"], on: ["all_tables", "future_tables"], privileges }],
     ["postgresql_grant", { role: ["r0"], database: ["d0"], on: ["table"], object: ["t1", "t2"], privileges }],

@@ -1,16 +1,21 @@
 /** @module Lists the themes, and the kinds that no theme generates. */
 import { accessThemes } from "./access.ts";
+import { containerThemes } from "./containers.ts";
 import { databaseThemes } from "./databases.ts";
 import { fileThemes } from "./files.ts";
 import { systemThemes } from "./system.ts";
 import type { Theme } from "./theme.ts";
 
 /** All themes. */
-export const themes: readonly Theme[] = [...fileThemes, ...accessThemes, ...systemThemes, ...databaseThemes];
+export const themes: readonly Theme[] = [
+  ...fileThemes,
+  ...accessThemes,
+  ...systemThemes,
+  ...databaseThemes,
+  ...containerThemes,
+];
 
 const needsKernel = "It needs its own kernel, so the tests in test/vm cover it.";
-const needsEngine =
-  "A container engine keeps its state in files and mounts that the snapshot cannot compare.";
 
 /** The kinds that stories do not use, with the reason for each. */
 export const omittedKinds: Readonly<Record<string, string>> = {
@@ -19,10 +24,6 @@ export const omittedKinds: Readonly<Record<string, string>> = {
   lvm: needsKernel,
   selinux: needsKernel,
   swap: needsKernel,
-  container: needsEngine,
-  container_network: needsEngine,
-  container_volume: needsEngine,
-  flatpak: "The oracle cannot compare OSTree repositories.",
   snap: "snapd needs access to the Snap Store.",
   reboot: "It manages no object, and a reboot would stop the servers of a theme.",
 };

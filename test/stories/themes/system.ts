@@ -64,6 +64,8 @@ echo 'GET debconf/priority' | debconf-communicate | sed 's/^/debconf /'`,
       "package",
       { name: ["conn3x-lib", "conn3x-demo"], version: optional("1.0", "2.0"), hold: optional(true) },
     ],
+    ["package", { name: ["conn3x-lib", "tree"], state: ["absent"] }],
+    ["package", { name: ["tree"], on_remove: ["delete"] }],
     ["package", { names: [["tree"], ["conn3x-lib", "tree"]] }],
     [
       "alternatives",
