@@ -96,7 +96,7 @@ async function main(): Promise<void> {
     }
     const stage = createStage(host!, lab.keyFile);
     const failed = await runStories(stories, (story) => runStory(story, product, stage), out).finally(
-      stage.inspector.close,
+      stage.close,
     );
     print(`${failed} of ${stories.length} stories failed. The transcripts are in ${out}.`);
     process.exitCode = failed === 0 ? 0 : 1;

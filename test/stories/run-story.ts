@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { checkEffect } from "./oracle/check-effect.ts";
 import { checkManualFilesSurvive, checkPlanIsComplete } from "./oracle/check-plan.ts";
 import {
+  announcesLeftover,
   covers,
   deletesOnRequest,
   explainsLeftover,
@@ -34,6 +35,9 @@ const failingStep: Step = { name: "failing", kind: "command", settings: { run: "
 
 /** A script that waits for up to five seconds until the processes of a killed run have ended on the host. */
 const awaitLogout = "for i in $(seq 100); do pgrep -u deploy >/dev/null || break; sleep 0.05; done";
+
+/** No login reads the files in this directory, so changing them needs no new login. */
+const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
 
 /** The state of one story while it runs. Its methods throw a Violation. */
 class StoryRun {
@@ -75,6 +79,8 @@ class StoryRun {
       if (event.type === "kill") await this.interrupt(steps, true);
       if (event.type === "destroy" || (event.type === "manual" && event.thenDestroy)) await this.destroy();
       else await this.converge(steps);
+      // A rejected event is undone, because it would also make the plans of the remaining events fail.
+      steps = this.steps;
     }
     await this.destroy();
   }
@@ -142,7 +148,7 @@ class StoryRun {
     this.attempted.push(...plan);
     const hasSucceeded = await this.run("apply", "saved.plan");
     const differences = await this.observe();
-    if (differences.length > 0 && !(await this.stage.canLogIn())) {
+    if (differences.some(({ key }) => !isInStoryDirectory(key)) && !(await this.stage.canLogIn())) {
       const rule = /Warning: /.test(planText)
         ? "G5 a lockout is not rolled back"
         : "G5 a new login fails without a warning";
@@ -198,6 +204,8 @@ class StoryRun {
     const plan = await this.plan("-out=saved.plan", "-destroy");
     if (plan === undefined) throw new Violation("G4 the destroy plan fails", [this.errorSummary]);
     await this.apply(plan);
+    // The first apply of a handler always runs it (docs/guides/migrate-from-ansible.md).
+    this.mayHavePendingHandler = true;
     const left = (await compareSnapshots(this.stage.inspector, this.first, this.latest)).filter(
       (difference) => !(difference.key in this.manualChanges) && !this.isExpected(difference),
     );
@@ -216,6 +224,7 @@ class StoryRun {
     );
     return (
       (containsManualFile && difference.before === "absent") ||
+      this.attempted.some((change) => announcesLeftover(change, difference)) ||
       this.attempted.filter(keepsObject).some((change) => explainsLeftover(change, difference)) ||
       (difference.after === "absent" &&
         this.attempted.filter(deletesOnRequest).some((change) => covers(change, difference)))

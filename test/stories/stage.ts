@@ -1,6 +1,7 @@
 /** @module Prepares a lab host for a theme, and restores it between stories. */
 import { writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { attachDevice } from "../e2e/system/loop-devices.ts";
 import type { LabHost } from "../support/lab/host.ts";
 import { run } from "../support/lab/run.ts";
 import { type Inspector, startInspector } from "./oracle/inspector.ts";
@@ -16,6 +17,8 @@ export interface Stage {
   snapshot(): Promise<Snapshot>;
   /** Returns whether OpenSSH's client can log in and use sudo, and sshd would survive a restart (G5). */
   canLogIn(): Promise<boolean>;
+  /** Stops the inspector and releases the theme's disks. */
+  close(): void;
 }
 
 /**
@@ -24,13 +27,18 @@ export interface Stage {
  */
 const speedUpLogins = `echo SSHD_OPTS=-r >/etc/default/ssh; sed -i /pam_motd/d /etc/pam.d/sshd; systemctl restart ssh`;
 
-/** Creates a stage on a clean host. It writes `known_hosts` to the working directory. Close its inspector after use. */
+/** Creates a stage on a clean host. It writes `known_hosts` to the working directory. Close it after use. */
 export function createStage(host: LabHost, keyFile: string): Stage {
   const inspector = startInspector(host);
   let current: Theme | undefined;
   let initial: Snapshot | undefined;
+  const diskReleases: (() => void)[] = [];
   const snapshot = () => takeSnapshot(host, inspector, current?.probe);
   writeFileSync("known_hosts", `${host.address} ${host.hostKey}\n`);
+
+  function releaseDisks(): void {
+    for (const release of diskReleases.splice(0)) release();
+  }
 
   /** Undoes a story without a reboot, and returns whether that succeeded. */
   async function restore(script: string | undefined): Promise<boolean> {
@@ -48,7 +56,9 @@ export function createStage(host: LabHost, keyFile: string): Stage {
   async function enter(theme: Theme): Promise<void> {
     if (theme === current && (await restore(theme.restore))) return;
     if (current !== undefined) await host.reset();
+    releaseDisks();
     current = theme;
+    for (const name of theme.disks ?? []) diskReleases.push(await attachDevice(host, name, "64M"));
     await host.must(speedUpLogins);
     if (theme.packages !== undefined)
       await host.must(
@@ -78,5 +88,10 @@ export function createStage(host: LabHost, keyFile: string): Stage {
     return (await run(["ssh", ...login, "sudo -n sshd -t"])).status === 0;
   }
 
-  return { host, keyFile, inspector, enter, snapshot, canLogIn };
+  function close(): void {
+    inspector.close();
+    releaseDisks();
+  }
+
+  return { host, keyFile, inspector, enter, snapshot, canLogIn, close };
 }

@@ -51,6 +51,10 @@ const readers: Readonly<Record<string, Reader>> = {
   absent: (s) => [`! test -e ${s.path}`],
   acl: (s) => [contains(`getfacl -p ${s.path}`, `${s.entry}:${String(s.permissions).padEnd(3, "-")}`)],
   alternatives: (s) => [prints(`readlink -f ${s.link}`, s.path)],
+  apparmor_profile: (s) => [
+    contains(`apparmor_parser -QKN </etc/apparmor.d/${s.name}`, "story"),
+    holds(`test -L /etc/apparmor.d/disable/${s.name}`, s.mode === "disabled"),
+  ],
   authorized_key: (s) =>
     String(s.key)
       .split("\n")
@@ -102,11 +106,24 @@ const readers: Readonly<Record<string, Reader>> = {
   hostname: (s) => [prints("hostname", s.name)],
   hosts_entry: (s) => list(s.addresses).map((address) => contains(`getent hosts ${s.name}`, address)),
   http_request: (s) => [prints(`curl -s ${s.url}`, s.body)],
+  kernel_module: (s) => [
+    holds(`modprobe -c | grep -x 'blacklist ${s.name}'`, s.state === "blocked"),
+    holds(`cat /etc/modules-load.d/* | grep -x ${s.name}`, s.state === undefined),
+    ...Object.entries(s.options ?? {}).map(
+      ([name, value]) => `modprobe -c | grep -E '^options ${s.name} .*${name}=${value}'`,
+    ),
+  ],
   known_host: (s) => [
     contains(`ssh-keygen -F ${s.name} -f ${s.user ? `~${s.user}/.ssh/` : "/etc/ssh/ssh_"}known_hosts`, s.key),
   ],
   line: (s) => [`grep ${s.line === undefined ? `-E ${quote(s.regexp)}` : `-xF ${quote(s.line)}`} ${s.path}`],
   link: (s) => [prints(`readlink ${s.path}`, s.target)],
+  lvm: (s) => [
+    ...list(s.devices).map((device) => contains(`pvs --noheadings -o vg_name ${device}`, s.name)),
+    ...Object.entries(s.volumes ?? {}).map(
+      ([name, size]) => `lvs -o lv_name -S 'lv_size>=${size}' ${s.name} | grep -w ${name}`,
+    ),
+  ],
   mount: (s) => [`mountpoint ${s.path}`, `findmnt --fstab ${s.path}`],
   mysql_database: (s) => [prints(mysql(`USE ${s.name}; SELECT @@collation_database`), s.collation)],
   mysql_grant: (s) =>
@@ -151,6 +168,12 @@ const readers: Readonly<Record<string, Reader>> = {
       return prints(`${s.path}/bin/python -Bc 'import ${name}; print(${name}.v)'`, version);
     }),
   service: unit,
+  snap: (s) => [
+    `snap list | grep '^${s.name} .*${s.channel ?? ""}'`,
+    ...Object.entries(s.options ?? {}).map(
+      ([name, value]) => `snap get ${s.name} | tr -d '"' | grep '${name}: ${value}'`,
+    ),
+  ],
   ssh_config_option: (s) => [
     contains(`runuser -u ${s.user} -- ssh -G ${s.host}`, `${String(s.name).toLowerCase()} ${s.value}`),
   ],
@@ -164,6 +187,7 @@ const readers: Readonly<Record<string, Reader>> = {
   // The argument `abc` stands for any argument that a regular expression in a story accepts.
   sudoers: (s) =>
     list(s.commands).map((command) => `sudo -l -U ${list(s.users)[0]} ${command.replace(/\^.*/, "abc")}`),
+  swap: (s) => [prints(`du -m --apparent-size ${s.path} | cut -f1`, Number.parseInt(String(s.size), 10))],
   systemd_unit: (s) => [...unit(s), prints(`systemctl show --value -p NeedDaemonReload ${s.name}`, "no")],
   timer: (s) => [holds(`systemctl -q is-active ${s.name}.timer`, s.enabled ?? true)],
   timezone: (s) => [contains("readlink /etc/localtime", s.name)],

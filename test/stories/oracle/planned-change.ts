@@ -1,4 +1,5 @@
 /** @module Interprets the entries of a JSON plan, and relates them to the keys of a snapshot. */
+import { createHash } from "node:crypto";
 import type { Settings } from "../story.ts";
 import type { Difference } from "./snapshot.ts";
 
@@ -46,6 +47,7 @@ const footprints: Readonly<Record<string, string>> = {
     ["absent", "archive", "directory", "git", "python_environment", "tree"].map((kind) => [kind, tree]),
   ),
   alternatives: "<link>|/(etc|var/lib/dpkg)/alternatives/<name>",
+  apparmor_profile: "/etc/apparmor\\.d/((disable|force-complain)/)?<name>",
   authorized_key: `${sshDirectory}(/authorized_keys)?`,
   certificate: "<path>|<key_path>",
   command: "<creates>",
@@ -63,9 +65,11 @@ const footprints: Readonly<Record<string, string>> = {
   hostname: "hostname|/etc/(hostname|hosts)",
   hosts_entry: "/etc/hosts",
   http_request: "/srv/story/items/item",
+  kernel_module: "/etc/(modprobe|modules-load)\\.d/.*<name>\\.conf",
   known_host: `${sshDirectory}(/known_hosts)?|/etc/ssh/ssh_known_hosts`,
   limits: "/etc/security/limits\\.d/<name>\\.conf",
   locale: "/etc/(locale\\.(gen|conf)|default/locale)|/usr/lib/locale/.*",
+  lvm: "lvm:<name>",
   mount: "(mount:)?<path>|/etc/fstab",
   mysql_database: "database:<name>",
   mysql_grant: "grant:.*",
@@ -74,11 +78,14 @@ const footprints: Readonly<Record<string, string>> = {
   postgresql_database: "database:<name>",
   postgresql_grant: "grant:(<role>|default)",
   postgresql_role: "role:<name>",
+  reboot: "boot",
   repository: "/etc/apt/.*/<name>\\..*",
   service: unit,
+  snap: "/var/lib/snap-stand-in/<name>(/.*)?",
   ssh_config_option: `${sshDirectory}(/config)?`,
   sshd: "sshd:.*|/etc/ssh/sshd_config\\.d/.*<name>\\.conf",
   sudoers: "/etc/sudoers\\.d/.*<name>",
+  swap: "<path>|/etc/fstab",
   sysctl: "/etc/sysctl\\.d/(<file>|zz-conn3x\\.conf)",
   systemd_unit: unit,
   timer: unit,
@@ -113,4 +120,24 @@ export function explainsLeftover(kept: PlannedChange, difference: Difference): b
   const isWrongReason =
     kept.conn3x.keeps === "there_before" && isObjectItself && difference.before === "absent";
   return covers(kept, difference) && !isWrongReason;
+}
+
+/** Returns the fingerprint of the key in a line of `authorized_keys`, as `ssh-keygen -l` prints it. */
+function getFingerprint(line: string): string {
+  const key = Buffer.from(/AAAA\S+/.exec(line)?.[0] ?? "", "base64");
+  return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
+}
+
+/**
+ * Returns whether the side effects of a change name a difference from the first snapshot. That is the case for a path
+ * that the change keeps, and for the keys that an exclusive `authorized_key` removes although they existed before.
+ */
+export function announcesLeftover(planned: PlannedChange, difference: Difference): boolean {
+  const { key, before, after } = difference;
+  const sideEffects = planned.conn3x.besides ?? [];
+  const keptPaths = sideEffects.flatMap((text) => /^keeps .*/.exec(text)?.[0].match(/\/[\w./-]*\w/g) ?? []);
+  if (keptPaths.some((path) => `${key}/`.startsWith(`${path}/`))) return true;
+  if (!planned.change.after?.exclusive || !covers(planned, difference)) return false;
+  const isKept = (line: string) => !sideEffects.some((text) => text.includes(getFingerprint(line)));
+  return before.split("\n").filter(isKept).join("\n") === after;
 }

@@ -1,9 +1,10 @@
-/** @module The themes whose steps manage containers and Flatpak runtimes. Their probes query the owning programs. */
+/** @module The themes whose steps manage containers, Flatpak runtimes and snaps. Their probes query the owning programs. */
 import { readFileSync } from "node:fs";
 import { optional, type Theme } from "./theme.ts";
 
-/** The harness is bundled, so the path is relative to the repository, in which it must be started. */
+// The harness is bundled, so these paths are relative to the repository, in which it must be started.
 const installEngines = readFileSync("test/support/lab/container-engines.sh", "utf8");
+const snapStandIn = readFileSync("test/e2e/software/snap-stand-in.sh", "utf8");
 
 const labels = optional({ tier: "a" }, { tier: "b" });
 const deleted = optional("delete");
@@ -53,5 +54,26 @@ for name in first second; do flatpak remote-add --no-gpg-verify $name file:///sr
   ),
 };
 
+/** snapd needs the Snap Store, so this theme uses the lab's stand-in. It checks the life cycle, but not snapd. */
+const snap: Theme = {
+  name: "snap",
+  prepare: `cat >/usr/bin/snap <<'END'\n${snapStandIn}\nEND
+chmod +x /usr/bin/snap; touch /run/snapd.socket; snap install one`,
+  templates: [
+    [
+      "snap",
+      {
+        name: ["one", "two"],
+        channel: optional("edge", "2/stable"),
+        hold: optional(true, false),
+        options: optional({ a: "1" }, { a: "2", b: "x" }),
+        on_remove: deleted,
+      },
+    ],
+    ["snap", { name: ["one", "two"], state: ["absent"] }],
+  ],
+  manualChanges: ["snap remove two", "snap set one a=9", "snap refresh --channel=latest/beta one"],
+};
+
 /** The themes for the kinds whose programs keep their objects in a private store. */
-export const containerThemes: readonly Theme[] = [containers, flatpak];
+export const containerThemes: readonly Theme[] = [containers, flatpak, snap];

@@ -7,6 +7,8 @@ export interface Theme {
   readonly name: string;
   /** The packages that the host needs. */
   readonly packages?: string;
+  /** The names of the blank loop devices that the host needs in `/dev/lab`. */
+  readonly disks?: readonly string[];
   /** A script that creates the theme's objects. It runs once, in `/srv/story`. */
   readonly prepare?: string;
   /** A script that restores the state that is not stored in files, after the files have been restored. */
