@@ -28,6 +28,7 @@ import {
   warningDiagnostic,
 } from "../../framework/index.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
+import { findPackageLockout } from "./lockout.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
 import { getNameSetting, getPackageNames, isRemoval } from "./package-names.ts";
 import {
@@ -37,7 +38,12 @@ import {
   findRequiredChange,
 } from "./required-change.ts";
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
-import { checkSideEffects, listRemovablePatterns, listSideEffects } from "./side-effects.ts";
+import {
+  checkSideEffects,
+  listRemovablePatterns,
+  listRemovedPackages,
+  listSideEffects,
+} from "./side-effects.ts";
 import { listPackagesToInstall, observePackages } from "./status-to-attributes.ts";
 import { packageBatch } from "./step-batch.ts";
 
@@ -192,14 +198,19 @@ function checkChange({
   planned,
   facts,
   prior,
-  context: { removals: plannedRemovals, hasOtherChanges: hasOtherHostChanges } = emptyPlanContext,
+  context = emptyPlanContext,
 }: CheckRequest<PackageSettings, PackageFacts>): Problems {
+  const { removals: plannedRemovals, hasOtherChanges: hasOtherHostChanges } = context;
   const change = findRequiredChange(planned, facts);
   if (change === undefined) return [];
   const held = findExternalHolds(planned, change, facts, prior);
   const unknown = isRemoval(planned) ? [] : reportUnknownPackages(planned, facts);
   const diagnostic = hasOtherHostChanges ? warningDiagnostic : errorDiagnostic;
+  const simulation = findMatchingSimulation(planned, facts);
+  const named = isRemoval(planned) ? change.packages.map(({ name }) => name) : [];
+  const removed = [...named, ...listRemovedPackages(simulation)];
   return [
+    ...findPackageLockout(removed, getNameSetting(planned), context),
     ...(held.length === 0
       ? []
       : [
@@ -212,12 +223,7 @@ function checkChange({
     // If a package does not exist, the dry run cannot succeed, so skip checking its effects on other packages.
     ...(unknown.length > 0
       ? []
-      : checkSideEffects(
-          planned,
-          findMatchingSimulation(planned, facts),
-          plannedRemovals,
-          hasOtherHostChanges,
-        )),
+      : checkSideEffects(planned, simulation, plannedRemovals, hasOtherHostChanges)),
   ];
 }
 

@@ -57,7 +57,8 @@ function describeEffect(effect: PackageSideEffect): string {
   }
 }
 
-const listRemovedPackages = (simulation: PackageDryRunResult | undefined): readonly string[] =>
+/** Returns the packages that a change removes although the step does not name them. */
+export const listRemovedPackages = (simulation: PackageDryRunResult | undefined): readonly string[] =>
   getEffects(simulation).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
 
 type AllowedPackageRemovals = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
