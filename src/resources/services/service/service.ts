@@ -23,9 +23,9 @@ import {
 import { isAlias, observeService, serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
+import { findServiceLockout } from "./lockout.ts";
 import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
-import { findSshLockout } from "./ssh-lockout-warning.ts";
 import { explainStoppedService, isDown } from "./start-failure-reason.ts";
 
 /**
@@ -106,7 +106,7 @@ export const serviceKind = defineStep({
       // Masking removes the links that start a service at boot, and unmasking does not restore them.
       if (diff.hasChange("masked") && diff.config("enabled") === null) diff.setNewComputed("enabled");
     },
-    check: ({ planned, facts, context }) => findSshLockout(planned, facts, context),
+    check: ({ planned, facts, context }) => findServiceLockout(planned, facts, context),
   },
   apply: ({ desired, facts, prior }) => changeService(desired, facts, prior),
   delete({ prior, facts }) {

@@ -30,6 +30,7 @@ import {
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
+import { withSshdConfigCheck } from "../service/lockout.ts";
 import { serviceName } from "../service/name-setting.ts";
 import { describeMissingService } from "../service/operations.ts";
 
@@ -151,8 +152,9 @@ function actionOperation(
   const unit = settings.name;
   return {
     do: "script",
-    script: withInitSystem(
-      Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)])),
+    script: withSshdConfigCheck(
+      unit,
+      withInitSystem(Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)]))),
     ),
     purpose: `${settings.action} the service ${unit}`,
     dedicatedChannel: true,

@@ -32,8 +32,8 @@ import {
 } from "../../framework/index.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
+import { findServiceLockout } from "../service/lockout.ts";
 import { changeService, checkService, detectServiceStart } from "../service/operations.ts";
-import { findSshLockout } from "../service/ssh-lockout-warning.ts";
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   checkUnitFiles,
@@ -107,7 +107,7 @@ handler "restart" {
     check: ({ known, facts, context }) =>
       known && [
         ...warnOfUnknownUnit(known, facts, context),
-        ...(facts.unit ? findSshLockout(serviceState(known), facts.unit, context) : []),
+        ...(facts.unit ? findServiceLockout(serviceState(known), facts.unit, context) : []),
       ],
     sideEffects: ({ known, facts }) => known && { text: describeOverride(known, facts) },
   },
