@@ -112,6 +112,7 @@ export function createProvider({
     objects: createWrittenObjects(names),
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
+    guardedPaths: new Map(),
     writes: createWriteGuard(),
     restarts: createRestartTracker(),
     stopping: stopping.signal,

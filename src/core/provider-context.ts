@@ -6,6 +6,7 @@ import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
 import type { LoginSettingsProblem } from "../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";
+import type { GuardedPaths } from "../resources/index.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
@@ -51,6 +52,8 @@ export interface ProviderContext {
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
   readonly deliveries: DeliveryRegistry;
+  /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
+  readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */

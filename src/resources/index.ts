@@ -214,6 +214,9 @@ export function removeKind(type: string): void {
 export { findEffectiveRule, type FirewallRule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 
+// The core applies these guards to the steps of every kind.
+export * from "./access/guards/index.ts";
+
 /** All data sources, keyed by type (such as `conn3x_file`). */
 export const dataSources: ReadonlyMap<string, DataSource> = new Map(
   [fileData, commandData, factsData].map((source) => [source.type, source]),

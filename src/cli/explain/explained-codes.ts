@@ -7,6 +7,7 @@
  * The error and warning codes that `conn3x explain` supports. A test checks that each code has exactly one explanation.
  */
 export const explainedCodes = [
+  "access-not-verified",
   "adoption-object-not-found",
   "backend-configuration-changed",
   "backend-init-required",
@@ -30,6 +31,7 @@ export const explainedCodes = [
   "external-engine-required",
   "filesystem-type-mismatch",
   "for-each-not-yet-known",
+  "guarded-file-rejected",
   "handler-notified-too-late",
   "handler-would-miss-removal",
   "held-package-change",

@@ -12,6 +12,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
+import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
 import { assertAdoptable } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -22,7 +23,7 @@ import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
-import { type OperationRunState, performOperations } from "./perform-operations.ts";
+import type { OperationRunState } from "./perform-operations.ts";
 import { beginWriting } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { type RunningCommandCheckOptions, waitForEarlierCommands } from "./still-running-commands.ts";
@@ -211,7 +212,7 @@ async function performAndRead(
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
   const act = () =>
-    performOperations(session, operations, progress, () => {
+    performGuarded(work, desired, operations, progress, () => {
       // Do not send the verification read early if it uses a separate SSH channel, because it could overtake the queued
       // operations.
       if (kind.facts.ownChannel !== undefined) return;

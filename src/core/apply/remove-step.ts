@@ -8,6 +8,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
+import { performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -26,7 +27,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
-import { type OperationRunState, performOperations } from "./perform-operations.ts";
+import type { OperationRunState } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { waitForEarlierCommands } from "./still-running-commands.ts";
@@ -128,7 +129,7 @@ async function removeLocked(
   recordRemovedMembers({ context, session, kind }, prior);
   forgetProvenance({ context, session, kind }, prior);
   const responses = await context.restarts.track(host, undefined, () =>
-    performOperations(session, operations, progress),
+    performGuarded({ context, session, kind }, prior, operations, progress),
   );
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));

@@ -11,8 +11,8 @@ import {
 } from "../../resources/framework/later-edits.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { ConvergeResult, StepApplyContext } from "../apply/converge.ts";
-import { performOperations } from "../apply/perform-operations.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
+import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -86,7 +86,7 @@ async function applyEdit({ context, session, progress }: StepApplyContext, edit:
   if (operations.length === 0) return;
   beginWriting(context, session);
   await context.restarts.track(getHostIdentity(session), undefined, () =>
-    performOperations(session, operations, progress),
+    performGuarded({ context, session, kind }, object, operations, progress),
   );
 }
 

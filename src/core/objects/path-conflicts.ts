@@ -12,11 +12,11 @@ import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { type Plain, toPlain } from "../../values/plain-data.ts";
+import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
-import type { Value } from "../../values/value.ts";
+import { Unknown, type Value } from "../../values/value.ts";
 import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
@@ -177,6 +177,14 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathValuedSe
         : fillPath(schema, path, known)?.join("");
     },
   };
+}
+
+/** Returns the known paths that an object's settings name or imply, whether or not the step requires them to exist. */
+export function listDeclaredPaths(schema: ResourceSchema, object: PlainObject): readonly string[] {
+  const known = (name: string) => (object[name] instanceof Unknown ? undefined : object[name]);
+  return getPathSettings(schema)
+    .map(({ pathOf }) => pathOf(known))
+    .filter((path) => typeof path === "string");
 }
 
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */

@@ -24,6 +24,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { recordStoredProvenance } from "../claims/provenance.ts";
+import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema } from "../later-edits/plan-edits.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
@@ -57,8 +58,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned);
     recordStoredProvenance(context, kind, request);
+    const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
     const [checkResult, removalResult] = await Promise.all([
-      checkPlan(concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate), kind, {
+      checkPlan(concealed, kind, {
         ...request,
         ...outcome,
         local,
@@ -69,7 +71,11 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const checked = editsDeliveredFile(context, kind, planned, "pending")
       ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
       : checkResult.diagnostics;
-    const besides = [removalResult?.besides, checkResult.besides].flatMap(visibleSideEffects);
+    const reported = [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])];
+    const guarded = await checkGuardedPlan(concealed, kind, request, outcome, reported);
+    const besides = [removalResult, checkResult, ...guarded].flatMap((one) =>
+      visibleSideEffects(one?.besides),
+    );
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
@@ -87,7 +93,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...getKeepDecision(kind, request, decision),
       },
-      diagnostics: [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])],
+      diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
       requiresReplace: decision.requiresReplace,
       private: withShownRemovals(
         kind,

@@ -128,5 +128,5 @@ async function checkAbsentState(
 /**
  * Checks whether a decision removes the stored object, through a delete, a replacement or a `when` that becomes false.
  */
-const endsManagement = ({ action }: Decision, planned: Value): boolean =>
+export const endsManagement = ({ action }: Decision, planned: Value): boolean =>
   action === "delete" || action === "replace" || (action === "update" && wasSkipped(getFields(planned)));

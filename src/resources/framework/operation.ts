@@ -159,8 +159,9 @@ export interface UnconfirmedChangeOperation {
 }
 
 /**
- * Reconnects the SSH sessions to the host, so that a change such as a new group membership takes effect. If the new
- * login fails, the old connection is kept and a warning is reported.
+ * Reconnects the SSH sessions to the host, so that a change such as a new group membership takes effect. If the step's own
+ * session cannot log in again, the files that the step has changed are restored and the step fails. For another session,
+ * the old connection is kept and a warning is reported.
  */
 export interface ReconnectSshOperation {
   readonly do: "renew_logins";
@@ -169,6 +170,8 @@ export interface ReconnectSshOperation {
    * sessions are reconnected.
    */
   readonly user?: string;
+  /** The files that the step's scripts change, apart from the paths that the kind declares. */
+  readonly files?: readonly string[];
 }
 
 /**

@@ -130,6 +130,9 @@ export const parseRecords = (stdout: Buffer, count: number): readonly Sections[]
  */
 export const parseSections = (stdout: Buffer): Sections => parseRecords(stdout, 1)[0]!;
 
+/** A response without any section. */
+export const noSections: Sections = asSections(new Map());
+
 function asSections(contents: ReadonlyMap<string, readonly Buffer[]>): Sections {
   const bytes = (name: string) => contents.get(name)?.at(-1);
   const all = (name: string) => (contents.get(name) ?? []).map((content) => content.toString("utf8"));

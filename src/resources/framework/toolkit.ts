@@ -191,7 +191,6 @@ export {
   findUsersByPrimaryGroup,
   findUserById,
 } from "./accounts/account-database.ts";
-export { findKeyPathLockout } from "./accounts/authorized-keys-lockout.ts";
 export {
   asAbsent,
   checkAccountId,
@@ -224,6 +223,7 @@ export {
 export { memoizeParser, defineSystemQuery } from "./system/facts.ts";
 export {
   type FstabEntry,
+  commonFileSystemTypes,
   fstabPath,
   isRequiredAtBoot,
   overlayLayers,
@@ -296,7 +296,7 @@ export {
   setIdBits,
 } from "../../values/file-mode.ts";
 export { groupBy } from "../../values/group-by.ts";
-export { removeExtraSlashes } from "../../values/host-path.ts";
+export { isWithin, removeExtraSlashes } from "../../values/host-path.ts";
 export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";

@@ -7,7 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/unconfirmed-change.ts";
+import {
+  beginUnconfirmedChange,
+  confirmChange,
+  rollbackDirectory,
+} from "../../../src/host/shell/unconfirmed-change.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createKindFixture } from "../kind-fixture.ts";
@@ -60,6 +64,9 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["file", { path: "/home/deploy/.ssh/authorized_keys", content: "", owner: "root", mode: "0600" }],
     ["service", { name: "ssh", enabled: false }],
     ["service", { name: "sshd", running: false }],
+    ["service", { name: "systemd-user-sessions", running: false }],
+    ["package", { name: "sudo", state: "absent" }],
+    ["package", { names: ["openssh-server"], state: "purged" }],
     ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
     expect(await planProblems(kind, settings)).toMatchObject([lockout]);
@@ -90,16 +97,17 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await planProblems("user", locked)).toMatchObject([lockout]);
   });
 
-  test("the only sudo rule of the run's user can move to another file", async () => {
+  test("the only sudo rule of the run's user can be removed only after another rule replaces it", async () => {
     const rule = { users: ["deploy"], commands: ["ALL"], nopasswd: true };
     const old = await made("sudoers", { ...rule, name: "old" });
     await sh("mv /etc/sudoers.d/deploy /root/rule");
     onTestFinished(
       async () => void (await sh("mv /root/rule /etc/sudoers.d/deploy; rm -f /etc/sudoers.d/new")),
     );
-    await driver("sudoers").apply(old, undefined);
-    await sh("! runuser -u deploy -- sudo -n true");
+    expect(problem(await driver("sudoers").apply(old, undefined))).toContain("The change was rolled back.");
     await made("sudoers", { ...rule, name: "new" });
+    expect((await driver("sudoers").apply(old, undefined)).diagnostics).toEqual([]);
+    expect(await sh("ls /etc/sudoers.d")).not.toContain("old");
     expect(await sh("runuser -u deploy -- sudo -n id -un")).toBe("root");
   });
 
@@ -114,16 +122,6 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
         settings: { Port: "22\n2222", AllowGroups: "sta*", PasswordAuthentication: "no" },
       }),
     ).toEqual([]);
-  });
-
-  test("warns and continues when the key of the current login is removed", async () => {
-    const { diagnostics } = await apply("authorized_key", {
-      user: "deploy",
-      key: publicKey(1),
-      exclusive: true,
-    });
-    expect(diagnostics).toMatchObject([{ severity: "warning", summary: "Current login no longer works" }]);
-    await made("command", { run: "true" });
   });
 
   test.each([
@@ -166,11 +164,11 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
     );
   });
 
+  const pendingChange = (seconds: number) => ({ id: `0${seconds}`, directory: rollbackDirectory, seconds });
   const startUnconfirmedChange = (seconds: number) =>
     sh(
       beginUnconfirmedChange({
-        id: `0${seconds}`,
-        seconds,
+        ...pendingChange(seconds),
         change: script`: >/run/changed`,
         undo: script`rm /run/changed`,
       }).text,
@@ -179,7 +177,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
   test("the host rolls back an unconfirmed change and then rejects a late confirmation", async () => {
     await startUnconfirmedChange(1);
     await sh("while [ -e /run/conn3x-trial ]; do sleep 0.2; done; [ ! -e /run/changed ]");
-    expect((await host().exec(confirmChange("01").text)).status).not.toBe(0);
+    expect((await host().exec(confirmChange(pendingChange(1)).text)).status).not.toBe(0);
   });
 
   test("the next apply rolls back the unconfirmed change of a killed run, but a plan does not", async () => {

@@ -201,9 +201,12 @@ test("ShellCheck accepts the scripts that write files", () => {
 });
 
 test("ShellCheck accepts the scripts of an automatic rollback", () => {
-  const begin = beginUnconfirmedChange({ id: "0", change: raw("true"), undo: raw("true"), seconds: 1 });
+  const pending = { id: "0", directory: "/run/a", seconds: 1 };
+  const begin = beginUnconfirmedChange({ ...pending, change: raw("true"), undo: raw("true") });
   expect(
-    findProblems(findScripts([begin, confirmChange("0"), rollBackChange("0"), rollBackAbandonedChange])),
+    findProblems(
+      findScripts([begin, confirmChange(pending), rollBackChange(pending), rollBackAbandonedChange]),
+    ),
   ).toEqual([]);
 });
 

@@ -7,7 +7,7 @@ export const safety: ExplanationTopic = {
       codes: ["login-lockout", "unconfirmed-change"],
       title: "A change to SSH access was not confirmed",
       cause: [
-        "Changes to sshd or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`.",
+        "Changes to sshd, authorized keys, sudo rules, the login user or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`.",
         "If another run reads the host before the rollback timer expires, that run shows a warning about an unconfirmed change. Wait a minute and plan again.",
       ],
       fix: [
@@ -19,13 +19,26 @@ export const safety: ExplanationTopic = {
       codes: ["login-access-removed"],
       title: "A change may lock Conn3x out of the host",
       cause: [
-        "The plan changes an object that Conn3x needs in order to log in, such as the user account, its authorized key, its sudo rule, the SSH service or a firewall rule. Later runs may be unable to log in or to escalate privileges. This warning does not stop the apply, and the change may not be rolled back automatically.",
+        "The plan changes an object that Conn3x needs in order to log in, such as the user account, its authorized key, its sudo rule, the SSH service or a firewall rule. Later runs may be unable to log in or to escalate privileges. This warning does not stop the apply. If a new login fails after a change to a file, an account or the firewall, Conn3x rolls the change back and the step fails. A stopped service or a removed package is not restored.",
       ],
       fix: [
         "Switch to the new credentials in two stages. In the first apply, create the new user or key. Then update the `ssh` block to use the new login, and test it. Remove the old user or key in the second apply. To test the login, run:",
       ],
       example: shell("conn3x run -- id"),
       guide: "security.md",
+    },
+    {
+      codes: ["guarded-file-rejected", "access-not-verified"],
+      title: "A change to a protected file is invalid or cannot be verified",
+      cause: [
+        "Logins and the boot depend on files such as `sshd_config`, the sudoers files and `/etc/fstab`. Conn3x checks every change to these files with the program that owns them, whichever kind of step makes the change. If that program rejects the result, the plan fails or the apply restores the previous file.",
+        "Some changes can only be tested by a real login or a reboot, for example changes to PAM or to the network configuration. The plan then shows a warning. It also shows this warning if it cannot rehearse the change, for example because it has no root privileges.",
+      ],
+      fix: [
+        "For an invalid file, correct the line that the error quotes. The file must be valid after every step, so make changes that depend on each other in one step. For a change that cannot be verified, make sure that you have console access, and apply it to one host first:",
+      ],
+      example: shell("conn3x apply -limit=web1"),
+      guide: "guides/change-ssh-access.md",
     },
     {
       codes: ["unsafe-path", "unsafe-file-overwrite"],

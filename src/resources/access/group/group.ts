@@ -49,6 +49,7 @@ import {
   refuseUnreadableAccount,
   selectAccountTools,
 } from "../shared/accounts/hooks.ts";
+import { renewAccountLogins } from "../shared/accounts/renew-logins.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {
@@ -197,7 +198,7 @@ function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonl
   const { database, group } = facts;
   const tools = selectAccountTools(database);
   const { joining, leaving } = diffMembers(desired, group);
-  const renewals = [...joining, ...leaving].map((user): Operation => ({ do: "renew_logins", user }));
+  const renewals = [...joining, ...leaving].map((user) => renewAccountLogins(user));
   if (isDesiredAbsent(desired))
     return group
       ? [...buildAccountOperations(tools, `delete the group ${name}`, [tools.deleteGroup(name)]), ...renewals]
@@ -210,5 +211,5 @@ function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonl
     ...joining.map((user) => tools.setMember(name, user, true)),
     ...leaving.map((user) => tools.setMember(name, user, false)),
   ]);
-  return isRenumbered ? [...changes, { do: "renew_logins" }] : [...changes, ...renewals];
+  return isRenumbered ? [...changes, renewAccountLogins()] : [...changes, ...renewals];
 }

@@ -16,6 +16,9 @@ import changeLibrary from "./unconfirmed-change.sh";
 
 const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(changeLibrary)]);
 
+/** Restarts sshd, or starts it if it has exited. The script fails if sshd rejects its configuration. */
+export const restartSshd: Script = lines([functions, raw("c3x_restart")]);
+
 const write = (file: string, content: readonly string[] | undefined): Script =>
   content === undefined
     ? script`rm -f ${file}`

@@ -18,6 +18,7 @@ import {
   buildAccountOperations,
 } from "../shared/accounts/account-script-builder.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
+import { renewAccountLogins } from "../shared/accounts/renew-logins.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, findHomeToCreate, hasAnyField } from "./differences.ts";
 import type { ShadowEntry, UserFacts } from "./facts.ts";
@@ -60,7 +61,7 @@ export function applyUser(
   ];
   return operations.length === 0 || user === undefined
     ? operations
-    : [...operations, { do: "renew_logins", user: name }];
+    : [...operations, renewAccountLogins(name)];
 }
 
 function buildPasswdOperations(

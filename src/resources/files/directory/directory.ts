@@ -23,7 +23,6 @@ import {
   exactPrincipals,
   type FactQuery,
   type FailureCause,
-  findKeyPathLockout,
   keptResponse,
   lines,
   type Operation,
@@ -31,7 +30,6 @@ import {
   type PartialValues,
   type PathFacts,
   type PathQueryKey,
-  type PlanContext,
   type Planned,
   type Problems,
   parsePaths,
@@ -133,7 +131,7 @@ export const directoryKind = defineStep({
   },
   plan: {
     modify: planContents,
-    check: ({ planned, facts, context }) => (facts === null ? [] : checkPlan(planned, facts, context)),
+    check: ({ planned, facts }) => (facts === null ? [] : checkPlan(planned, facts)),
     needs: ({ planned }) => requireOwnerAndGroup(planned),
     sideEffects: ({ planned, facts }) => listDeletedContents(planned, facts),
   },
@@ -194,17 +192,12 @@ function checkSettings({
   ];
 }
 
-function checkPlan(
-  planned: PlannedDirectory,
-  facts: DirectoryFacts,
-  context: PlanContext | undefined,
-): Problems {
+function checkPlan(planned: PlannedDirectory, facts: DirectoryFacts): Problems {
   // No conflict check is needed on destroy. If a file or link has replaced the directory, it is simply left in place.
   if (planned.goes !== undefined) return [];
   if (facts.kind !== "directory")
     return [pathConflictWarning(`${planned.path} is ${describeNonDirectory(facts)}`)];
   return [
-    ...findKeyPathLockout(planned, facts, context),
     ...warnAboutPurge(planned, facts.extra ?? []),
     ...warnAboutRecursiveChange(planned, facts.differing ?? []),
     ...warnAboutLostPrivileges(planned, facts.privileged ?? []),

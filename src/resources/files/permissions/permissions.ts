@@ -15,7 +15,6 @@ import {
   errorAt,
   exactPrincipals,
   type FactQuery,
-  findKeyPathLockout,
   observeMetadata,
   type PartialValues,
   type PathFacts,
@@ -84,8 +83,6 @@ export const permissionsKind = defineStep({
   preconditions: ({ planned, facts }) =>
     facts.target || planned.ignore_missing ? [] : [missingPathError(planned.path)],
   plan: {
-    check: ({ planned, facts: { target }, context }) =>
-      target && findKeyPathLockout(planned, target, context, computeDesiredMode(planned, target)),
     // Do not require the owner and group to exist if `ignore_missing` is set, because the package that creates them may
     // not be installed.
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),

@@ -16,7 +16,6 @@
 
 import {
   type ApplyRequest,
-  at,
   type CheckRequest,
   type Desired,
   type Diagnostic,
@@ -24,9 +23,7 @@ import {
   definiteValue,
   describeEach,
   describeLaterEdits,
-  findKeyPathLockout,
   hasUnknown,
-  type PlanContext,
   type Planned,
   type Problems,
   pathImport,
@@ -166,38 +163,13 @@ function reportUnreadable({
   return canCheck(settings) ? [toPlanError(refusal)] : [];
 }
 
-function checkPlan({
-  planned,
-  facts,
-  prior,
-  context,
-}: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
+function checkPlan({ planned, facts, prior }: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
   if (facts === null || !canCheck(planned)) return [];
   const [first] = updateTree(planned, facts, prior);
   const copied = getStoredEntries(prior ?? {});
   const extra = listExtraEntries(facts, planned).map(String);
   return [
     ...(first?.do === "refuse" ? [toPlanError(first)] : []),
-    ...findLockouts(planned, facts, context),
     ...warnAboutPurge(planned, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];
 }
-
-/**
- * Warns about ownership and mode changes that would block SSH logins. `owner` and the modes also apply to existing
- * entries, such as `.ssh` in a tree of dotfiles.
- */
-const findLockouts = (
-  planned: Planned<TreeSettings>,
-  { entries }: TreeFacts,
-  context: PlanContext | undefined,
-): readonly Diagnostic[] =>
-  [...parseManifest(planned)].flatMap(([name, entry]) => {
-    const existing = entries.get(name);
-    if (existing === undefined || (entry.type !== "file" && entry.type !== "directory")) return [];
-    const settings = { path: `${planned.path}/${name}`, owner: planned.owner, mode: entry.mode ?? null };
-    return findKeyPathLockout(settings, existing, context).map((warning) => ({
-      ...warning,
-      attribute: at("path"),
-    }));
-  });

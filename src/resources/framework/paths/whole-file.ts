@@ -9,10 +9,8 @@ import { lines } from "../../../host/shell/script.ts";
 import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
-import { findKeyPathLockout } from "../accounts/authorized-keys-lockout.ts";
 import type { FactQuery } from "../fact-query.ts";
 import { useSharedQuery } from "../fact-query.ts";
-import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
@@ -137,26 +135,23 @@ const refuseRemoval = (problem: string): Refusal => ({
 });
 
 /**
- * Runs the plan-time checks for a step that manages an entire file. It reports a wrong file type at the path, SSH
- * lockout risks, other hard links and unsafe in-place writes.
+ * Runs the plan-time checks for a step that manages an entire file. It reports a wrong file type at the path,
+ * other hard links and unsafe in-place writes.
  */
 export function checkWholeFile({
   planned,
   facts,
-  context,
 }: {
   readonly planned: WholeFileSettings;
   readonly facts: FileFacts | null;
-  readonly context: PlanContext | undefined;
 }): readonly Diagnostic[] {
   if (facts === null || planned.follow instanceof Unknown) return [];
   const problem = describeNonFile(planned.path, planned, facts);
   if (problem !== undefined) return [pathConflictWarning(problem)];
   if (facts.kind !== "file" || !isFile(facts, planned)) return [];
-  const lockout = findKeyPathLockout(planned, facts, context);
   return hasDesiredHash(facts.sha256, planned)
-    ? lockout
-    : [...lockout, ...warnAboutHardLinks(planned, facts.names), ...checkInPlaceWrite(planned, facts)];
+    ? []
+    : [...warnAboutHardLinks(planned, facts.names), ...checkInPlaceWrite(planned, facts)];
 }
 
 /**

@@ -72,3 +72,9 @@ export const findPathsInOptions = (options: readonly string[]): readonly string[
     ...overlayLayers(options),
     ...options.flatMap((option) => /^cred(?:entials)?="?([^"]*)/.exec(option)?.[1] ?? []),
   ].filter((path) => path.startsWith("/"));
+
+/** Common file system types that `/proc/filesystems` may not list, for example because their module is not loaded yet. */
+export const commonFileSystemTypes: readonly string[] =
+  "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf".split(
+    " ",
+  );

@@ -5,6 +5,7 @@
  * in which sshd does not run. See systemd.mount(5) and "local-fs.target" in systemd.special(7).
  */
 import {
+  commonFileSystemTypes,
   type Diagnostic,
   errorAt,
   type FstabEntry,
@@ -14,19 +15,11 @@ import {
   overlayLayers,
   script,
   slowScript,
-  splitWords,
 } from "../../framework/index.ts";
 import type { MountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import { isBind } from "./options.ts";
 import { mountScript } from "./scripts.ts";
-
-/**
- * Common file system types that `/proc/filesystems` may not list, for example because their module is not loaded yet.
- */
-export const commonTypes = splitWords(
-  "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
-);
 
 /**
  * Groups of equivalent file system type names. fstab, blkid and the kernel may name the same format differently, as
@@ -55,7 +48,7 @@ function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): 
   const actual = device?.state === "used" ? device.type : isFuse ? undefined : live?.type;
   if (actual === undefined || isBind(options)) return undefined;
   // A mount helper such as mount.fuse2fs or mount.crypt may accept any format.
-  if (facts.hasMountHelper && !commonTypes.includes(type)) return undefined;
+  if (facts.hasMountHelper && !commonFileSystemTypes.includes(type)) return undefined;
   return type.split(",").some((one) => one === live?.type || canMount(one, actual)) ? undefined : actual;
 }
 

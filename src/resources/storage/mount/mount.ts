@@ -9,6 +9,7 @@
  */
 
 import {
+  commonFileSystemTypes,
   type Diagnostic,
   driftedValues,
   errorAt,
@@ -33,7 +34,7 @@ import {
 } from "../../framework/index.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
-import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";
+import { findBootError, findEntryError } from "./boot-check.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import {
@@ -226,7 +227,7 @@ function findWarnings(
   );
   const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
   if (error !== undefined) found.push({ ...error, severity: "warning" });
-  const known = [...types, ...commonTypes];
+  const known = [...types, ...commonFileSystemTypes];
   const near = known.includes(type) ? undefined : findClosestName(type, known);
   if (near !== undefined)
     found.push(

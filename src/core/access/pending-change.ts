@@ -1,0 +1,117 @@
+/** @module Confirms or rolls back a change that the host would otherwise roll back when its timer expires. */
+import { randomBytes } from "node:crypto";
+import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  confirmChange,
+  type PendingChange,
+  rollBackChange,
+  rollbackDirectory,
+} from "../../host/shell/unconfirmed-change.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import { InstanceFailure } from "../provider-context.ts";
+import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
+
+/**
+ * Returns the identifier, directory and rollback delay of a new change.
+ *
+ * @param otherPortCount the number of further ports on which a login may be tried
+ * @param isPrivileged whether the session runs scripts as root. Other users cannot write to `/run`.
+ */
+export function createPendingChange(
+  { login }: Session,
+  otherPortCount: number,
+  isPrivileged = true,
+): PendingChange {
+  const id = randomBytes(8).toString("hex");
+  // The timer allows one connect timeout for each connection attempt, plus one more for starting the shell.
+  const seconds = Math.ceil(login.connectTimeout * (otherPortCount + 2));
+  return { id, seconds, directory: isPrivileged ? rollbackDirectory : `/tmp/conn3x-trial-${id}` };
+}
+
+/** Returns the port that the session currently connects to. */
+export const getCurrentPort = ({ login, access }: Session): number => access.current()?.port ?? login.port;
+
+/**
+ * Opens a new SSH connection and uses it to cancel the pending rollback. The run's other sessions then reconnect too.
+ *
+ * @returns undefined on success, or the reason for the failure
+ */
+export async function confirmOverNewLogin(
+  session: Session,
+  change: PendingChange,
+  otherPorts: readonly number[],
+  reportWarning: WarningReporter,
+): Promise<Error | undefined> {
+  const oldPort = getCurrentPort(session);
+  const refusal = await logInAndConfirm(session, change, otherPorts);
+  if (refusal !== undefined) return refusal;
+  const port = getCurrentPort(session);
+  if (port !== oldPort) {
+    const detail = `${session.login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh block before the next run.`;
+    reportWarning?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
+  }
+  await renewMatchingLogins(session, (other) => other !== session.access, reportWarning);
+  return undefined;
+}
+
+async function logInAndConfirm(
+  { access }: Session,
+  change: PendingChange,
+  otherPorts: readonly number[],
+): Promise<Error | undefined> {
+  let refusal: Error | undefined;
+  // Try the current port first. With port forwarding, it may differ from the port that sshd listens on.
+  for (const port of [undefined, ...otherPorts]) {
+    try {
+      const { status } = await access.logInAgain(confirmChange(change), port);
+      return status === 0
+        ? undefined
+        : new Error("the login succeeded only after the host's rollback timer had expired");
+    } catch (error) {
+      if (!(error instanceof HostError) || error.code === "closed") throw error;
+      refusal = error;
+    }
+  }
+  return refusal;
+}
+
+/** The result of an attempt to roll back a change. */
+export interface RollbackOutcome {
+  readonly isRestored: boolean;
+  /** A sentence for the error message. */
+  readonly text: string;
+}
+
+/** Rolls back a change over the session's existing connection. */
+export async function rollBack(session: Session, change: PendingChange): Promise<RollbackOutcome> {
+  try {
+    const { status, stderr } = await session.mutate(rollBackChange(change), {
+      purpose: "roll back the change",
+    });
+    return status === 0
+      ? { isRestored: true, text: "The change was rolled back." }
+      : { isRestored: false, text: `The rollback failed: ${stderr.toString("utf8").trim()}` };
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    const text = `The original connection was also lost. A timer on the host automatically rolls back the change ${change.seconds} s after the change was made.`;
+    return { isRestored: false, text };
+  }
+}
+
+/**
+ * Returns the error for a change after which a new login failed.
+ *
+ * @param purpose a verb phrase that describes the change
+ * @param outcome sentences about the rollback and the next step
+ */
+export function lockoutFailure(
+  { login }: Session,
+  purpose: string,
+  refusal: Error,
+  outcome: string,
+): InstanceFailure {
+  const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}\n${outcome}`;
+  return new InstanceFailure(
+    errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
+  );
+}

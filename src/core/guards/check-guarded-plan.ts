@@ -1,0 +1,155 @@
+/** @module Reports in a plan how a step affects the objects that logins and the boot depend on. */
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
+import { HostError } from "../../host/ssh/index.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { Kind, SideEffects } from "../../resources/framework/kind.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { downgradePersistentErrors, markPersistent } from "../../resources/framework/setting-diagnostics.ts";
+import { needsSshdRestart } from "../../resources/index.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull, Unknown, type Value } from "../../values/value.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
+import { endsManagement } from "../plan/removal-check.ts";
+import type { PlanRequest } from "../provider.ts";
+import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
+import { accessWarning, invalidContentError, listFindings } from "./guard-diagnostics.ts";
+import { hasOwnPrediction } from "./kind-safeguards.ts";
+import { rehearseChange } from "./rehearse-change.ts";
+
+/** The contribution of the guards to the plan of one instance. */
+export interface GuardPlanResult {
+  readonly diagnostics: readonly Diagnostic[];
+  readonly besides?: SideEffects;
+}
+
+const nothingToReport: GuardPlanResult = { diagnostics: [] };
+
+/**
+ * Checks the guarded objects that the plan of an instance changes or removes. Call it after the kind's own checks, which
+ * resolve the instance's paths and report an unreachable host.
+ *
+ * @param reported the diagnostics of those checks. A lockout that the kind has reported is not reported again.
+ */
+export async function checkGuardedPlan(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  { decision, planned }: PlannedValuesAndAction,
+  reported: readonly Diagnostic[],
+): Promise<readonly GuardPlanResult[]> {
+  if (kind.role === "action" || decision.action === "none" || hasOwnPrediction(kind) || hasErrors(reported))
+    return [];
+  const { prior, priorPrivate, config } = request;
+  const data = decodePrivate(kind.schema, priorPrivate);
+  const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
+  const isQuiet =
+    (request.sensitivePaths?.length ?? 0) > 0 || (!isNull(config) && setsWriteOnly(kind, config));
+  const check = (ssh: Value | undefined, proposal: Proposal) =>
+    checkProposal(context, kind, ssh, { ...proposal, isQuiet, mayFollow: request.mayFollow === true });
+  const checks: Promise<GuardPlanResult>[] = [];
+  if (stored && !request.forgets && endsManagement(decision, planned) && !getKeepReason(kind, stored, data)) {
+    const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
+    const operate: Proposal["operate"] = (found) =>
+      kind.remove(applied, found, data.holderMade, undefined, data.parents);
+    checks.push(check(request.login ?? getSshBlock(prior), { object: stored, operate }));
+  }
+  // A replacement is planned a second time as a create, so its new object is checked then.
+  if (decision.action !== "delete" && decision.action !== "replace" && !wasSkipped(getFields(planned))) {
+    const object = withAdvisorySettings(
+      kind,
+      withWriteOnly(kind.schema, plainObject(planned), config),
+      config,
+    );
+    const desired = Object.fromEntries(
+      Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
+    );
+    const before = stored && withExplicitSettingsOnly(kind, stored, data);
+    const operate: Proposal["operate"] = (found) =>
+      isWhollyKnown(config) ? kind.operate(desired, found, before) : undefined;
+    if (!(object.id instanceof Unknown)) checks.push(check(getSshBlock(planned), { object, operate }));
+  }
+  const isReported = reported.some(({ code }) => code === "login-access-removed");
+  return (await Promise.all(checks)).map((result) => ({
+    ...result,
+    diagnostics: result.diagnostics.filter(({ code }) => !isReported || code === "guarded-file-rejected"),
+  }));
+}
+
+/** A planned change or removal of one object. */
+interface Proposal {
+  readonly object: PlainObject;
+  /** Returns the operations that the apply would run now, or undefined if they depend on unknown values. */
+  readonly operate: (
+    found: Parameters<AnyStepImplementation["operate"]>[1],
+  ) => readonly Operation[] | undefined;
+}
+
+type ProposalInRun = Proposal & { readonly isQuiet: boolean; readonly mayFollow: boolean };
+
+async function checkProposal(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  ssh: Value | undefined,
+  proposal: ProposalInRun,
+): Promise<GuardPlanResult> {
+  try {
+    const session = getSession(context, ssh);
+    if (context.failedSessions.has(session)) return nothingToReport;
+    return await checkOnHost({ context, session, kind }, proposal);
+  } catch (error) {
+    if (error instanceof HostError || error instanceof InstanceFailure) return nothingToReport;
+    throw error;
+  }
+}
+
+async function checkOnHost(
+  step: GuardedStep,
+  { object, operate, isQuiet, mayFollow }: ProposalInRun,
+): Promise<GuardPlanResult> {
+  const { context, session, kind } = step;
+  if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
+  const operations = operate(await context.facts.read(session, kind, object, "plan_create"));
+  const hasOthers =
+    mayFollow ||
+    context.plannedChanges.hasOthers(getHostIdentity(session), `${kind.type} ${JSON.stringify(object.id)}`);
+  // A step that is refused now can only be applied if an earlier step removes the cause.
+  const isRefused = operations?.some((one) => one.do === "refuse") === true;
+  if (operations?.length === 0 || (isRefused && !hasOthers)) return nothingToReport;
+  const change = await findGuardedChange(step, object, operations);
+  if (change === undefined) return nothingToReport;
+  const inspected =
+    operations === undefined || isCheckoutUntrusted()
+      ? undefined
+      : await rehearseChange(step, change, operations);
+  if (inspected === undefined) {
+    const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
+    return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
+  }
+  const findings = listFindings(change, inspected);
+  const invalid = findings.filter(({ type }) => type === "invalid");
+  const outcome = "Unless an earlier step resolves this, the change is rolled back and the step fails.";
+  const errors = invalid
+    .map((one) => invalidContentError(one, isQuiet))
+    .map((error) => markPersistent({ ...error, detail: `${error.detail}\n${outcome}` }));
+  if (errors.length > 0) return { diagnostics: downgradePersistentErrors(errors, hasOthers) };
+  // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
+  const lockout = findings.find(({ type }) => type === "lockout");
+  return {
+    diagnostics: (lockout === undefined ? findings : [lockout]).map((one) => accessWarning(one, change)),
+    ...(needsSshdRestart(inspected) && {
+      besides: { text: ["restarts sshd to test a new login"], removes: [] },
+    }),
+  };
+}

@@ -1,0 +1,100 @@
+/** @module Determines which guarded objects a step changes, from the paths that its kind declares or writes. */
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import type { RunLogin } from "../../resources/framework/plan-context.ts";
+import { allGuards, type Guard } from "../../resources/index.ts";
+import { isWithin } from "../../values/host-path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { listDeclaredPaths } from "../objects/path-conflicts.ts";
+import { getRunContext } from "../plan/plan-check-result.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { getGuardedPaths, mayBeGuarded, normalizePath } from "./guarded-paths.ts";
+import { hasOwnPrediction, isMount } from "./kind-safeguards.ts";
+
+/** One step on one host. */
+export interface GuardedStep {
+  readonly context: ProviderContext;
+  readonly session: Session;
+  readonly kind: AnyStepImplementation;
+}
+
+/** The guarded objects that a step can change. */
+export interface GuardedChange {
+  /** The names of the objects, for messages. */
+  readonly subject: string;
+  /** The guards to evaluate. The objects that a login needs depend on each other, so they are evaluated together. */
+  readonly guards: readonly Guard[];
+  /** The guarded files and directories that the step can change. */
+  readonly paths: readonly string[];
+  /** The paths that the step declares or writes. They can be ancestors of {@link paths}. */
+  readonly declared: readonly string[];
+  readonly login: RunLogin | undefined;
+  /** Whether the change is rolled back if a new login fails. */
+  readonly affectsLogin: boolean;
+}
+
+/**
+ * Returns the guarded objects that a step can change, or undefined if there are none. The host is queried only if a path
+ * is a known location of such an object, or has a name that suggests one.
+ *
+ * @param operations the step's operations, if they are known. They can write files that the kind does not declare.
+ * @param candidates the guards to consider
+ * @throws HostError if the host cannot be queried
+ */
+export async function findGuardedChange(
+  step: GuardedStep,
+  object: PlainObject,
+  operations: readonly Operation[] = [],
+  candidates: readonly Guard[] = allGuards,
+): Promise<GuardedChange | undefined> {
+  const { context, session, kind } = step;
+  if (hasOwnPrediction(kind)) return undefined;
+  const declared = listStepPaths(step, object, operations);
+  const { login } = getRunContext(context, session);
+  if (!declared.some((path) => mayBeGuarded(path, login) && !(isMount(kind) && path === "/etc/fstab")))
+    return undefined;
+  const known = await getGuardedPaths(context, session, login);
+  const active = candidates.filter(({ protects, hasValidator }) =>
+    isMount(kind) ? login !== undefined && protects === "login" : login !== undefined || hasValidator,
+  );
+  const touched = active
+    .map((guard) => ({ guard, paths: known.get(guard)!.flatMap((path) => intersect(path, declared)) }))
+    .filter(({ paths }) => paths.length > 0);
+  if (touched.length === 0) return undefined;
+  const protectsLogin = touched.some(({ guard }) => guard.protects === "login");
+  return {
+    subject: touched.map(({ guard }) => guard.subject).join(" and "),
+    guards: active.filter(
+      (guard) => touched.some((one) => one.guard === guard) || (protectsLogin && guard.protects === "login"),
+    ),
+    paths: [...new Set(touched.flatMap(({ paths }) => paths))],
+    declared,
+    login,
+    affectsLogin: protectsLogin && login !== undefined && !isMount(kind),
+  };
+}
+
+/** Returns the paths that a step declares or writes, both as they are written and with symbolic links resolved. */
+export function listStepPaths(
+  { context, session, kind }: GuardedStep,
+  object: PlainObject,
+  operations: readonly Operation[],
+): readonly string[] {
+  const host = getHostIdentity(session);
+  const paths = [...listDeclaredPaths(kind.schema, object), ...operations.flatMap(listWrittenPaths)]
+    .filter((path) => path.startsWith("/"))
+    .flatMap((path) => [path, context.names.resolve(host, path)]);
+  return [...new Set(paths.map(normalizePath))];
+}
+
+function listWrittenPaths(operation: Operation): readonly string[] {
+  if (operation.do === "put") return [operation.path];
+  if (operation.do === "renew_logins") return operation.files ?? [];
+  return operation.do === "script" && operation.deletesFile !== undefined ? [operation.deletesFile] : [];
+}
+
+/** Returns the parts of a guarded path that lie within the declared paths. */
+const intersect = (guarded: string, declared: readonly string[]): readonly string[] =>
+  declared.flatMap((path) => (isWithin(guarded, path) ? [guarded] : isWithin(path, guarded) ? [path] : []));

@@ -1,0 +1,35 @@
+/** @module Converts the findings of guards into diagnostics. */
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { GuardFinding, InspectedChange } from "../../resources/index.ts";
+import type { GuardedChange } from "./find-guarded-change.ts";
+
+/** Returns the problems that a change introduces in the objects that it affects. */
+export const listFindings = (
+  { guards }: GuardedChange,
+  inspected: InspectedChange,
+): readonly GuardFinding[] => guards.flatMap((guard) => guard.compare(inspected));
+
+const maxOutputLines = 10;
+
+/**
+ * Returns the error for content that its program rejects.
+ *
+ * @param isQuiet whether to omit the program's messages, because they may quote a sensitive value
+ */
+export function invalidContentError({ text, output = [] }: GuardFinding, isQuiet: boolean): Diagnostic {
+  const messages = isQuiet
+    ? ["(output hidden because the configuration contains sensitive values)"]
+    : output.slice(0, maxOutputLines);
+  const detail = [text, ...messages.map((line) => `  ${line}`)].join("\n");
+  return errorDiagnostic("guarded-file-rejected", "Invalid system configuration", detail);
+}
+
+/** Returns the plan's warning for a finding of the type `lockout` or `unverified`. */
+export function accessWarning({ type, text }: GuardFinding, { affectsLogin }: GuardedChange): Diagnostic {
+  const detail = affectsLogin
+    ? `${text} Conn3x tests a new login after the change, and rolls the change back if that login fails.`
+    : `${text} Make sure that you have console access to the host before the change takes effect.`;
+  return type === "lockout"
+    ? warningDiagnostic("login-access-removed", "Change removes access for the current login", detail)
+    : warningDiagnostic("access-not-verified", "Change may make the host unreachable", detail);
+}

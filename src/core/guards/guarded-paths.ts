@@ -1,0 +1,66 @@
+/** @module Locates the files of the guarded objects on a host. */
+import { posix } from "node:path";
+import { getHostIdentity } from "../../host/login/index.ts";
+import { lines, raw, script } from "../../host/shell/script.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { conventionalHome } from "../../resources/framework/accounts/settings.ts";
+import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
+import type { RunLogin } from "../../resources/framework/plan-context.ts";
+import { buildSectionsScript, parseSections } from "../../resources/framework/query-output-sections.ts";
+import { allGuards, buildGuardDefinitions, type GuardedPaths } from "../../resources/index.ts";
+import { isWithin } from "../../values/host-path.ts";
+import type { ProviderContext } from "../provider-context.ts";
+
+/** Removes redundant slashes and dot segments from an absolute path. */
+export const normalizePath = (path: string): string => posix.normalize(path).replace(/(?<=.)\/$/, "");
+
+const fixedPaths = allGuards.flatMap(({ paths }) => paths);
+
+/** Checks, without a query, whether a path can belong to a guarded object or contain one. */
+export const mayBeGuarded = (path: string, login: RunLogin | undefined): boolean =>
+  /ssh|sudo|keys\b|fstab/i.test(path) ||
+  fixedPaths.some((fixed) => isWithin(fixed, path) || isWithin(path, fixed)) ||
+  (login !== undefined &&
+    (posix.basename(path) === login.user || isWithin(conventionalHome(login.user), path)));
+
+/**
+ * Returns the paths of each guarded object. The host is queried once for each login user, until {@link forgetGuardedPaths}
+ * is called.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export function getGuardedPaths(
+  { guardedPaths }: ProviderContext,
+  session: Session,
+  login: RunLogin | undefined,
+): Promise<GuardedPaths> {
+  const host = getHostIdentity(session);
+  const sessions = guardedPaths.get(host) ?? new Map<Session, Promise<GuardedPaths>>();
+  const known = sessions.get(session) ?? discoverPaths(session, login);
+  guardedPaths.set(host, sessions.set(session, known));
+  known.catch(() => sessions.delete(session));
+  return known;
+}
+
+/** Discards the paths of a host. Call it after a change that can move them, such as a new `Include` or home directory. */
+export const forgetGuardedPaths = ({ guardedPaths }: ProviderContext, session: Session): void =>
+  void guardedPaths.delete(getHostIdentity(session));
+
+async function discoverPaths(session: Session, login: RunLogin | undefined): Promise<GuardedPaths> {
+  const query = buildSectionsScript(
+    buildGuardDefinitions(login),
+    connectionScript,
+    raw("c3x_read_account"),
+    ...allGuards.map(({ subject, paths, discover }) =>
+      lines([script`c3x_section ${subject}; c3x_print_targets ${paths}`, discover ?? raw("")]),
+    ),
+  );
+  const sections = parseSections((await session.query(query, { purpose: "locate guarded files" })).stdout);
+  return new Map(
+    allGuards.map((guard) => {
+      // A masked unit is a link to /dev/null, which must never be saved or restored.
+      const found = sections.lines(guard.subject).filter((path) => /^\/(?!dev\/)./.test(path));
+      return [guard, [...new Set([...guard.paths, ...found.map(normalizePath)])]];
+    }),
+  );
+}

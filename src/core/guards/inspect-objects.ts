@@ -1,0 +1,22 @@
+/** @module Inspects guarded objects on a host with the programs that own them. */
+import { lines, raw } from "../../host/shell/script.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { RunLogin } from "../../resources/framework/plan-context.ts";
+import { noSections, parseSections, type Sections } from "../../resources/framework/query-output-sections.ts";
+import { buildInspection, type Guard } from "../../resources/index.ts";
+import { hiddenFileContents } from "../hosts/query-host.ts";
+
+/**
+ * Returns the current state of the guards' objects.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function inspectObjects(
+  session: Session,
+  { guards, login }: { readonly guards: readonly Guard[]; readonly login: RunLogin | undefined },
+): Promise<Sections> {
+  if (guards.length === 0) return noSections;
+  const query = lines([raw("c3x_root="), buildInspection(guards, login)]);
+  const { stdout } = await session.query(query, { purpose: "inspect guarded files", ...hiddenFileContents });
+  return parseSections(stdout);
+}

@@ -1,0 +1,27 @@
+/**
+ * @module States how guards treat particular built-in kinds. The lists are not properties of the kinds, because a plug-in
+ * must not be able to switch the guards off or to run its scripts during a plan.
+ */
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+
+const isOneOf =
+  (names: string) =>
+  ({ name, program }: AnyStepImplementation): boolean =>
+    program === undefined && names.split(" ").includes(name);
+
+/**
+ * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
+ * new login.
+ */
+export const hasOwnPrediction = isOneOf("sshd sudoers authorized_key user group firewall_rule swap command");
+
+/** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
+export const isMount = isOneOf("mount");
+
+/** Checks whether the kind's scripts only change files. Other scripts may use the network or run the user's commands. */
+export const changesOnlyFiles = isOneOf(
+  "file line block replace ini json_value yaml_value toml_value fragments tree directory link absent permissions acl limits",
+);
+
+/** Checks whether the kind writes a unit file, and runs scripts only to reload systemd and to control the unit. */
+export const writesUnitFile = isOneOf("systemd_unit");

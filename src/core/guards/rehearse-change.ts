@@ -1,0 +1,138 @@
+/**
+ * @module Rehearses a step's operations in a disposable view of the host's files, so that a plan can check their result
+ * with the programs that own the files. The host is not changed.
+ */
+import { putScript } from "../../host/shell/put-file-script.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
+import { isResponseError } from "../../resources/framework/fact-query.ts";
+import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
+import { type Sections, takeRecords } from "../../resources/framework/query-output-sections.ts";
+import {
+  buildGuardDefinitions,
+  buildInspection,
+  type Guard,
+  type InspectedChange,
+} from "../../resources/index.ts";
+import { isWithin } from "../../values/host-path.ts";
+import { loadSmallLocalContent } from "../apply/load-upload-files.ts";
+import { logOptions } from "../hosts/query-host.ts";
+import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
+import { changesOnlyFiles, writesUnitFile } from "./kind-safeguards.ts";
+import sandboxLibrary from "./sandbox.sh";
+
+/** The largest file that is sent to the host during a plan. */
+const maxContentBytes = 256 * 1024;
+const timeoutSeconds = 30;
+
+/**
+ * Returns the state of the guarded objects before and after the operations. Returns undefined if the operations cannot be
+ * rehearsed, for example without root privileges, or because they depend on an earlier step.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function rehearseChange(
+  { session, kind }: GuardedStep,
+  change: GuardedChange,
+  operations: readonly Operation[],
+): Promise<InspectedChange | undefined> {
+  const runsScripts = changesOnlyFiles(kind);
+  const skipsScripts = writesUnitFile(kind) && operations.some((one) => one.do === "put");
+  // The paths of uploads are not resolved, so a few files count even if none is below a guarded path.
+  const uploads = operations.filter((one) => one.do === "put");
+  const guarded = uploads.filter((one) => change.paths.some((path) => isWithin(one.path, path)));
+  const isGuarded = (one: PutOperation) =>
+    guarded.includes(one) || (guarded.length === 0 && uploads.length < 20);
+  const steps: Script[] = [];
+  for (const one of operations) {
+    if (one.do === "script" && skipsScripts) continue;
+    const step =
+      one.do === "put"
+        ? await buildWrite(one, isGuarded(one))
+        : one.do === "script" && runsScripts && one.script;
+    if (!step) return undefined;
+    steps.push(step);
+  }
+  const { stdout } = await session.query(
+    buildRehearsal(change, steps),
+    logOptions(true, "rehearse a change to guarded files"),
+  );
+  try {
+    const [before, after] = parseRehearsal(stdout);
+    return { before, after, login: change.login };
+  } catch (error) {
+    if (isResponseError(error)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Returns the script for one upload. The user's `validate` command never runs.
+ *
+ * @param isGuarded false to write an empty file, so that a large tree is not sent to the host during a plan
+ */
+async function buildWrite(
+  { content, validate: _validate, ...request }: PutOperation,
+  isGuarded: boolean,
+): Promise<Script | undefined> {
+  const source = isGuarded ? content : Buffer.alloc(0);
+  const bytes = Buffer.isBuffer(source) ? source : await loadSmallLocalContent(source);
+  if (bytes === undefined || bytes.length > maxContentBytes) return undefined;
+  const print = script`printf %s ${bytes.toString("base64")} | base64 -d`;
+  return putScript({ ...request, content: bytes }, print, "0");
+}
+
+/** Wraps a script so that a shell reads all of it from standard input before it runs any command. */
+const asInput = ({ text }: Script): Script => script`printf '%s\n' ${`{\n${text}\n} </dev/null`}`;
+
+/** Scripts reach their shells on standard input, because they can contain secrets and all users can see arguments. */
+function buildRehearsal({ guards, paths, declared, login }: GuardedChange, steps: readonly Script[]): Script {
+  const inside = (body: Script) => script`${asInput(body)} | c3x_run_inside`;
+  const inspect = (protects: Guard["protects"]) =>
+    buildInspection(
+      guards.filter((guard) => guard.protects === protects),
+      login,
+    );
+  const body = lines([
+    raw(sandboxLibrary),
+    buildGuardDefinitions(login),
+    script`c3x_read_account
+c3x_sshd_running=$(c3x_find_sshd)
+export c3x_sshd_running
+c3x_create_sandbox /etc /usr /var "$c3x_home" ${[...paths, ...declared]} >/dev/null && c3x_add_account "$c3x_entry" || exit
+c3x_inspect() {
+${inspect("boot")}
+${inside(inspect("login"))}
+}
+c3x_inspect`,
+    ...steps.map((step) => script`${inside(step)} >/dev/null || exit`),
+    raw("c3x_inspect"),
+  ]);
+  return script`c3x_section() { :; }
+${connectionScript}
+${asInput(body)} | SSH_CONNECTION=$connection timeout ${timeoutSeconds} unshare -m sh 2>/dev/null`;
+}
+
+/** Parses the four responses of a rehearsal: the boot and login objects before the change, and both after it. */
+function parseRehearsal(stdout: Buffer): readonly [before: Sections, after: Sections] {
+  let rest = stdout;
+  const next = () => {
+    const taken = takeRecords(rest, 1);
+    rest = taken.rest;
+    return taken.records[0]!;
+  };
+  return [mergeSections(next(), next()), mergeSections(next(), next())];
+}
+
+function mergeSections(first: Sections, second: Sections): Sections {
+  const select = (name: string) => (first.has(name) ? first : second);
+  return {
+    names: [...first.names, ...second.names],
+    has: (name) => select(name).has(name),
+    hasProgram: (name) => first.hasProgram(name) || second.hasProgram(name),
+    bytes: (name) => select(name).bytes(name),
+    get: (name) => select(name).get(name),
+    all: (name) => select(name).all(name),
+    lines: (name) => select(name).lines(name),
+  };
+}

@@ -1,0 +1,67 @@
+# Saves guarded files before a change, and restores them during a rollback. Needs safe-walk.sh and rename-over.sh.
+#
+# The login user owns some of the directories, so each function enters the directory safely and then uses only relative
+# names. The functions run in subshells, because they change the working directory.
+# shellcheck disable=SC2154 # safe-walk.sh sets the variables.
+
+c3x_report_unsafe() { printf '%s %s\n' "$1" "$c3x_reason" >&2; return 1; }
+
+# c3x_save_entry BACKUP PATH [FOLLOW]
+# Copies the file, link or directory at PATH to BACKUP, which is not created if PATH does not exist. With FOLLOW "y", it
+# copies the target of a link instead. An unsafe path is skipped, because the step refuses to change it too.
+c3x_save_entry() (
+  c3x_cd_parent "$2" "${3:-n}"
+  case $?${3-}$c3x_linked in
+    0 | 0yy) if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then cp -a -- "./$c3x_name" "$1" || exit; fi ;;
+    2) ;;
+    *) exit 0 ;;
+  esac
+  true >"$1.saved"
+)
+
+# c3x_restore_entry BACKUP PATH [FOLLOW]
+# Reverts PATH to the state that c3x_save_entry recorded. A file or link is replaced atomically. The copy is prepared in
+# a private directory, because cp would follow a link that another user has put in its place.
+c3x_restore_entry() (
+  [ -e "$1.saved" ] || exit 0
+  if [ ! -e "$1" ] && [ ! -L "$1" ]; then
+    ! c3x_cd_parent "$2" "${3:-n}" || rm -rf -- "./$c3x_name"
+    exit
+  fi
+  c3x_cd_parent "$2" "${3:-n}" c3x_cd_create || c3x_report_unsafe "$2" || exit
+  c3x_stage=.conn3x-restore-$$ c3x_parent=${PWD%/}
+  c3x_mkdir 077 "./$c3x_stage" && cd -P "./$c3x_stage" && [ "$PWD" = "$c3x_parent/$c3x_stage" ] || exit
+  c3x_is_new_directory 077 || c3x_report_unsafe "$2" || exit
+  trap 'rm -rf ./entry; cd -P .. && rmdir "./$c3x_stage"' EXIT
+  cp -a -- "$1" ./entry || exit
+  if [ -d ./entry ] || [ -d "../$c3x_name" ]; then rm -rf -- "../$c3x_name"; fi
+  c3x_rename ./entry "../$c3x_name"
+)
+
+# c3x_save_target BACKUP PATH, c3x_restore_target BACKUP PATH
+# Save and restore the target of PATH if it is a trusted link.
+c3x_save_target() { c3x_save_entry "$1" "$2" y; }
+c3x_restore_target() { c3x_restore_entry "$1" "$2" y; }
+
+# c3x_save_directory BACKUP PATH
+# Records the owner, mode and ACL of the directory PATH, but not its content. A link is saved as a link.
+c3x_save_directory() (
+  if [ -L "$2" ]; then c3x_save_entry "$1" "$2" || exit; fi
+  c3x_cd "$2" || exit 0
+  getfacl -cpnE . >"$1.acl" 2>/dev/null
+  stat -c '%u:%g %a' . >"$1.directory"
+)
+
+# c3x_restore_directory BACKUP PATH
+# Reverts PATH to the state that c3x_save_directory recorded, and creates the directory again if it was removed.
+c3x_restore_directory() (
+  c3x_restore_entry "$1" "$2" || exit
+  [ -s "$1.directory" ] || exit 0
+  read -r c3x_old_owner c3x_old_mode <"$1.directory"
+  if [ ! -e "$1.saved" ] && c3x_cd_parent "$2" n && { [ -L "./$c3x_name" ] || [ -f "./$c3x_name" ]; }; then
+    rm -f -- "./$c3x_name"
+  fi
+  c3x_cd_create "$2" || c3x_report_unsafe "$2" || exit
+  [ ! -s "$1.acl" ] || setfacl --set-file="$1.acl" .
+  [ "$(stat -c '%u:%g %a' .)" = "$c3x_old_owner $c3x_old_mode" ] || { chown -- "$c3x_old_owner" . && chmod -- "$c3x_old_mode" .; }
+)

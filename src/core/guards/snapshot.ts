@@ -1,0 +1,47 @@
+/** @module Builds the scripts that save guarded files before a change and restore them during a rollback. */
+import { posix } from "node:path";
+import { renameOver } from "../../host/shell/replace-by-rename.ts";
+import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
+import { isWithin } from "../../values/host-path.ts";
+import type { GuardedChange } from "./find-guarded-change.ts";
+import snapshotLibrary from "./snapshot.sh";
+
+const functions = lines([walkFunctions, renameOver, raw(snapshotLibrary)]);
+
+const listParents = (path: string): readonly string[] =>
+  posix.dirname(path) === "/" ? [] : [...listParents(posix.dirname(path)), posix.dirname(path)];
+
+/**
+ * Returns the scripts that save and restore the guarded paths of a change. They also cover the owner and mode of the
+ * directories above those paths, if the step can change them.
+ *
+ * @param directory the directory on the host that stores the copies
+ */
+export function buildSnapshot(
+  { paths, declared }: Pick<GuardedChange, "paths" | "declared">,
+  directory: string,
+): { readonly save: Script; readonly restore: Script } {
+  const entries = paths.filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
+  const parents = [...new Set(entries.flatMap(listParents))].filter((parent) =>
+    declared.some((path) => isWithin(parent, path)),
+  );
+  const objects = [
+    ...parents.map((path) => ({ type: "directory", path })),
+    ...entries.flatMap((path) => ["entry", "target"].map((type) => ({ type, path }))),
+  ];
+  const callAll = (verb: string, onFailure: string) =>
+    objects.map(
+      ({ type, path }, i) =>
+        script`${raw(`c3x_${verb}_${type}`)} ${`${directory}/${i}`} ${path} || ${raw(onFailure)}`,
+    );
+  return {
+    save: lines([functions, ...callAll("save", "exit")]),
+    restore: lines([
+      functions,
+      raw("c3x_failed=0"),
+      ...callAll("restore", "c3x_failed=1"),
+      raw("[ $c3x_failed = 0 ]"),
+    ]),
+  };
+}

@@ -1,0 +1,14 @@
+# Prints the reasons why the login user's account cannot log in, and checksums of its credentials. Needs inspect.sh.
+# shellcheck disable=SC2154 # inspect.sh sets the variables.
+if [ -z "$c3x_uid" ]; then c3x_section account-problem missing; else
+  case $c3x_shell in
+    */nologin | */false | */true) c3x_section account-problem shell ;;
+    *) [ -x "${c3x_shell:-/bin/sh}" ] || c3x_section account-problem shell ;;
+  esac
+  if [ "$c3x_uid" != 0 ] && { [ -e /etc/nologin ] || [ -e /run/nologin ]; }; then c3x_section account-problem nologin; fi
+fi
+# The fields of shadow(5) after the hash control the expiry of the password and the account.
+c3x_entry=$(grep "^$c3x_login:" /etc/shadow 2>/dev/null)
+c3x_section account-entries "$(printf %s "$c3x_entry" | cksum; grep -Eh '^(root|sshd):' /etc/passwd)"
+c3x_section account-entries
+grep -E '^(passwd|group|shadow|sudoers):' /etc/nsswitch.conf 2>/dev/null

@@ -1,0 +1,81 @@
+/**
+ * @module Guards the files that take effect at the next boot or reload, and that no program can validate completely. The
+ * plan warns about changes to them, but an apply cannot test them.
+ */
+import { parseConnection, script } from "../../framework/index.ts";
+import { type Guard, hasChanged } from "./guard.ts";
+
+/** Returns a guard that reports every change to the settings in the given files and directories. */
+const watchFiles = (subject: string, risk: string, paths: readonly string[]): Guard => ({
+  subject,
+  paths,
+  protects: "boot",
+  inspect: script`c3x_section ${subject}
+for c3x_path in ${paths}; do
+  find -H "$c3x_root$c3x_path" -type l -print -o -type f -exec grep -Eahv '^[[:space:]]*(#|$)' {} + 2>/dev/null | cksum
+done`,
+  compare: (change) =>
+    hasChanged(change, subject)
+      ? [{ type: "unverified", text: `This step changes ${subject}. A mistake can ${risk}.` }]
+      : [],
+});
+
+const networkUnits = ["networking", "systemd-networkd", "NetworkManager"].flatMap((name) =>
+  ["", ".d"].map((suffix) => `/etc/systemd/system/${name}.service${suffix}`),
+);
+
+const networkGuard = watchFiles("the network configuration", "make the host unreachable once it is loaded", [
+  "/etc/network/interfaces",
+  "/etc/network/interfaces.d",
+  "/etc/netplan",
+  "/etc/systemd/network",
+  "/etc/NetworkManager/system-connections",
+  "/etc/sysconfig/network-scripts",
+  ...networkUnits,
+]);
+
+const bootGuard = watchFiles("the boot configuration", "stop the next boot", [
+  "/etc/crypttab",
+  "/etc/default/grub",
+  "/etc/default/grub.d",
+  "/etc/kernel/cmdline",
+  "/etc/inittab",
+  "/etc/systemd/system/default.target",
+  "/boot",
+]);
+
+const rulesetFiles = [
+  "/etc/nftables.conf",
+  "/etc/sysconfig/nftables.conf",
+  "/etc/iptables/rules.v4",
+  "/etc/iptables/rules.v6",
+  "/etc/sysconfig/iptables",
+];
+
+/** Checks whether firewall rules drop packets without accepting the SSH port first. The check is approximate. */
+function mayBlockPort(rules: readonly string[], port: number): boolean {
+  const names = new RegExp(`dports?\\b.*\\b(?:${port}${port === 22 ? "|ssh" : ""})\\b`);
+  const denies = (rule: string) => /\b(?:drop|reject)\b/i.test(rule) && !/hook forward|FORWARD/.test(rule);
+  const decisive = rules.find((rule) => names.test(rule));
+  if (decisive === undefined) return rules.some(denies);
+  return !/\baccept\b/i.test(decisive) || /\bsaddr\b|\biif|\s-[si]\s/.test(decisive);
+}
+
+const firewallGuard: Guard = {
+  subject: "the stored firewall rules",
+  paths: rulesetFiles,
+  protects: "boot",
+  inspect: script`for c3x_path in ${rulesetFiles}; do c3x_print_settings ruleset "$c3x_root$c3x_path"; done`,
+  compare({ before, after, login }) {
+    if (login === undefined) return [];
+    const port = parseConnection(before)?.serverPort ?? login.port;
+    const blocks = after
+      .all("ruleset")
+      .some((rules, i) => rules !== before.all("ruleset")[i] && mayBlockPort(rules.split("\n"), port));
+    const text = `The new firewall rules do not clearly accept connections to port ${port}, which Conn3x uses. A firewall_rule step can roll back a rule that blocks the login.`;
+    return blocks ? [{ type: "unverified", text }] : [];
+  },
+};
+
+/** The guards of the network, boot and firewall configuration. */
+export const startupGuards: readonly Guard[] = [networkGuard, bootGuard, firewallGuard];

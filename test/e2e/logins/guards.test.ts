@@ -1,0 +1,196 @@
+/**
+ * Tests guarantee G5 for steps of any kind that change the objects which a login or the boot depends on. OpenSSH's own client
+ * decides whether the host is still reachable.
+ */
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { publicKey } from "../../contract/public-keys.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createKindFixture } from "../kind-fixture.ts";
+
+const keys = "/home/deploy/.ssh/authorized_keys";
+const dropIn = "/etc/ssh/sshd_config.d/a.conf";
+const guardCodes = ["login-access-removed", "guarded-file-rejected", "access-not-verified"];
+const [lockout, rejected, unverified] = guardCodes as [string, string, string];
+type Row = readonly [kind: string, settings: PlainObject, planCode: string];
+
+/** Steps that would break the next login, or that the owning program rejects. */
+const breakingSteps: readonly Row[] = [
+  ["line", { path: keys, regexp: "^ssh-", state: "absent" }, lockout],
+  ["file", { path: dropIn, content: "NoSuchOption yes\n" }, rejected],
+  ["file", { path: dropIn, content: "AllowUsers nobody\n" }, lockout],
+  ["file", { path: "/etc/sudoers.d/zz", content: "deploy ALL=(ALL) !ALL\n", mode: "0440" }, lockout],
+  ["directory", { path: "/home/deploy", mode: "0777" }, lockout],
+  ["authorized_key", { user: "deploy", key: publicKey(1), exclusive: true }, lockout],
+  ["sudoers", { name: "deploy", state: "absent" }, lockout],
+  ["user", { name: "deploy", shell: "/usr/sbin/nologin" }, lockout],
+  ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 defaults 0 2", create: true }, rejected],
+];
+const moreBreakingSteps: readonly Row[] = [
+  ["file", { path: keys, content: `${publicKey(1)}\n` }, lockout],
+  ["replace", { path: keys, regexp: "^ssh-", replacement: 'command="true" ssh-' }, lockout],
+  ["absent", { path: "/home/deploy/.ssh", recurse: true }, lockout],
+  ["link", { path: keys, target: "/dev/null", force: true }, lockout],
+  ["permissions", { path: keys, owner: "plain" }, lockout],
+  ["line", { path: "/etc/ssh/sshd_config", line: "Port x" }, rejected],
+  ["line", { path: "/srv/linked/a.conf", line: "DenyUsers deploy", create: true }, lockout],
+  [
+    "block",
+    { name: "a", path: "/etc/ssh/sshd_config", content: "Match User deploy\n  PubkeyAuthentication no" },
+    lockout,
+  ],
+  ["file", { path: dropIn, content: "AuthorizedKeysFile /etc/keys/%u\n" }, lockout],
+  ["file", { path: dropIn, content: "ListenAddress 192.0.2.1\n" }, unverified],
+  ["line", { path: "/etc/sudoers", line: "this is no rule" }, rejected],
+  ["absent", { path: "/etc/sudoers.d/deploy" }, lockout],
+  ["permissions", { path: "/usr/bin/sudo", mode: "0755" }, lockout],
+  [
+    "replace",
+    { path: "/etc/passwd", regexp: "(?m)^(deploy:.*:)/bin/.*$", replacement: "${1}/bin/false" },
+    lockout,
+  ],
+  ["file", { path: "/etc/nologin", content: "closed\n" }, lockout],
+  ["line", { path: "/etc/pam.d/sshd", line: "account required pam_deny.so" }, unverified],
+  ["limits", { name: "a", domain: "deploy", hard: { nonewprivs: "1" } }, lockout],
+  ["user", { name: "deploy", expires: "2001-01-01" }, lockout],
+  [
+    "systemd_unit",
+    { name: "ssh.service", drop_in: "a", content: "[Service]\nExecStart=\nExecStart=/bin/false\n" },
+    unverified,
+  ],
+];
+
+describeLab("guards on the objects that a login needs", () => {
+  const { lab, host, ssh, apply, made, settled, driver, problem, planProblems } = createKindFixture();
+  const sh = async (text: string) => (await host().must(text)).trim();
+  const guardedPaths =
+    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/systemd/system/ssh* /usr/bin/sudo /home/deploy /run/conn3x-trial /tmp/conn3x*";
+  const snapshot = () =>
+    sh(
+      `find ${guardedPaths} ! -name '*-' ! -empty -printf '%p %y %m %u:%g %l\\n' -type f -exec cksum {} + 2>/dev/null | sort`,
+    );
+  const logIn = async () => {
+    const options = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null"].map(
+      (one) => `-o${one}`,
+    );
+    const command = [
+      "-F/dev/null",
+      `-i${lab.lab.keyFile}`,
+      ...options,
+      `deploy@${host().address}`,
+      "sudo -n id -un",
+    ];
+    return (await promisify(execFile)("ssh", command)).stdout.trim();
+  };
+  const planCodes = async (kind: string, settings: PlainObject) =>
+    (await planProblems(kind, settings)).map(({ code }) => code).filter((code) => guardCodes.includes(code));
+
+  beforeAll(() => sh(`cp -a ${keys} /root/keys; ln -s /etc/ssh/sshd_config.d /srv/linked; touch /etc/fstab`));
+  afterEach(() =>
+    sh(
+      `cp -a /root/keys ${keys}; [ ! -e ${dropIn} ] || { rm ${dropIn}; systemctl reset-failed; systemctl restart ssh; }`,
+    ),
+  );
+
+  async function expectRollback(...[kind, settings, code]: Row): Promise<void> {
+    const before = await snapshot();
+    expect(await planCodes(kind, settings)).toEqual([code]);
+    expect(await snapshot()).toBe(before);
+    // Another change on the host turns the plan's error into a warning, so that the apply must protect the host itself.
+    await planProblems("directory", { path: "/srv/other" });
+    expect(problem(await apply(kind, settings))).toMatch(/rolled back\./);
+    expect(await snapshot()).toBe(before);
+    expect(await logIn()).toBe("root");
+  }
+  test.each(breakingSteps)("reports and rolls back %s %j", expectRollback);
+  test.each(moreBreakingSteps)("reports and rolls back %s %j", { tags: ["exhaustive"] }, expectRollback);
+
+  test.each<readonly [string, PlainObject]>([
+    ["line", { path: keys, line: publicKey(1) }],
+    ["file", { path: dropIn, content: "MaxAuthTries 5\n" }],
+    ["file", { path: "/etc/sudoers.d/other", content: "plain ALL=(ALL) ALL\n", mode: "0440" }],
+    ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 nofail 0 2" }],
+    ["directory", { path: "/home/deploy", mode: "0700" }],
+  ])("applies and removes %s %j without a warning", async (kind, settings) => {
+    expect(await planCodes(kind, settings)).toEqual([]);
+    const stored = await settled(kind, settings);
+    expect((await driver(kind).apply(stored, undefined)).diagnostics).toEqual([]);
+    expect(await logIn()).toBe("root");
+    expect(await sh("ls -d /run/conn3x-trial 2>/dev/null; true")).toBe("");
+  });
+
+  test("rolls back the removal of the step that holds the login's only key", async () => {
+    const stored = await made("line", {
+      path: "/home/deploy/.ssh/authorized_keys2",
+      line: await sh(`cat ${keys}`),
+      create: true,
+    });
+    onTestFinished(async () => void (await sh(`rm ${keys}2`)));
+    await sh(`: >${keys}`);
+    expect(problem(await driver("line").apply(stored, undefined))).toContain("The change was rolled back.");
+    expect(await logIn()).toBe("root");
+  });
+
+  test("warns and rolls back for a login without root privileges", async () => {
+    const settings = { path: keys, content: "", ssh: ssh({ become: false }) };
+    const before = await snapshot();
+    expect(await planCodes("file", settings)).toEqual([unverified]);
+    expect(problem(await apply("file", settings))).toContain("The change was rolled back.");
+    expect(await snapshot()).toBe(before);
+  });
+
+  test("restores only the guarded files of a tree", async () => {
+    const source = mkdtempSync(join(tmpdir(), "keys-"));
+    onTestFinished(() => rmSync(source, { recursive: true }));
+    writeFileSync(join(source, "authorized_keys"), `${publicKey(1)}\n`);
+    const settings = { path: "/home/deploy/.ssh", source, owner: "deploy" };
+    expect(await planCodes("tree", settings)).toEqual([lockout]);
+    expect(problem(await apply("tree", settings))).toContain("Only the changes to the authorized keys");
+    expect(await logIn()).toBe("root");
+  });
+
+  test("a handler does not restart sshd with a configuration that was already invalid", async () => {
+    await sh(`echo NoSuchOption yes >${dropIn}`);
+    expect(problem(await apply("service_action", { name: "ssh", action: "restart" }))).toContain(
+      "NoSuchOption",
+    );
+    expect(await sh("systemctl is-active ssh")).toBe("active");
+  });
+
+  test("follows sshd to a port that a file selects", async () => {
+    expect(problem(await apply("file", { path: dropIn, content: "Port 2222\n" }))).toContain(
+      "Set port = 2222",
+    );
+    expect(await sh("ss -Hltn 'sport = 2222'")).not.toBe("");
+  });
+
+  test("a plan does not reach the real files through /proc", async () => {
+    const before = await snapshot();
+    await planProblems("file", { path: `/proc/1/root${dropIn}`, content: "Port 1\n" });
+    await sh(`ln -s /proc/1/root/etc/nologin ${dropIn}`);
+    onTestFinished(async () => void (await sh(`rm -f ${dropIn}`)));
+    await planProblems("line", { path: dropIn, line: "Port 1", create: true });
+    await sh(`rm ${dropIn}`);
+    expect(await snapshot()).toBe(before);
+  });
+
+  test.each<readonly [string, PlainObject]>([
+    ["file", { path: "/etc/network/interfaces", content: "auto lo\n" }],
+    [
+      "file",
+      {
+        path: "/etc/nftables.conf",
+        content: "table inet a { chain b { type filter hook input priority 0; policy drop; }; }\n",
+      },
+    ],
+    ["line", { path: "/etc/crypttab", line: "data /dev/missing none", create: true }],
+    ["mount", { path: "/home", source: "tmpfs", type: "tmpfs" }],
+  ])("a plan warns about %s %j, which an apply cannot test", async (kind, settings) => {
+    expect(await planCodes(kind, settings)).toContain(unverified);
+  });
+});
