@@ -26,6 +26,8 @@ interface DeliveringStep {
   /** The `path` setting as it is written. */
   readonly path: Expression;
   readonly isDirectory: boolean;
+  /** Whether the modes of the files come from the delivered data. Otherwise the plan compares them with later steps. */
+  readonly deliversModes: boolean;
   readonly scope: CircuitNameScope;
   readonly build: SyntaxNodeBuilder;
 }
@@ -46,9 +48,16 @@ export function buildLaterEdits(
   const occupant = step.kind && getPathOccupant(step.kind.schema);
   if (occupant?.delivers === undefined) return undefined;
   const path = findArgument(step.settings, "path");
-  if (path === undefined || toleratesDrift(drift, occupant.delivers) || setsWriteOnly(step)) return undefined;
+  if (
+    path === undefined ||
+    toleratesDrift(drift, occupant.delivers) ||
+    setsWriteOnly(step, occupant.delivers)
+  )
+    return undefined;
   const build = buildAt(step.settings!);
-  const delivering = { step, path, isDirectory: occupant.fills === true, scope, build };
+  const isDirectory = occupant.fills === true;
+  const deliversModes = isDirectory && occupant.entries === undefined;
+  const delivering = { step, path, isDirectory, deliversModes, scope, build };
   const lists = circuit.steps
     .slice(circuit.steps.indexOf(step) + 1)
     .flatMap((other) => buildEdits(other, delivering) ?? []);
@@ -75,10 +84,14 @@ const findArgument = (block: Block | undefined, name: string): Expression | unde
   block?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
     ?.expression;
 
-/** Checks whether a step has a write-only setting, whose value and hash must not be stored. */
-const setsWriteOnly = ({ kind, settings }: StepDeclaration): boolean =>
+/**
+ * Checks whether a step has a write-only setting, whose value and hash must not be stored.
+ *
+ * @param names the settings to check. Default: all of them.
+ */
+const setsWriteOnly = ({ kind, settings }: StepDeclaration, names?: readonly string[]): boolean =>
   Object.entries(kind!.schema.attributes).some(
-    ([name, { writeOnly }]) => writeOnly && findArgument(settings, name),
+    ([name, { writeOnly }]) => writeOnly && (names?.includes(name) ?? true) && findArgument(settings, name),
   );
 
 /** Checks whether a `drift` block may leave changes to one of the named settings in place. */
@@ -99,7 +112,7 @@ function toleratesDrift(drift: Block | undefined, names: readonly string[]): boo
 function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Expression | undefined {
   const { step, scope, build } = delivering;
   const path = findEditedPath(other, delivering);
-  if (path === undefined || !isDelivered(delivering, inlineSettings(path, step))) return undefined;
+  if (path === undefined || !isDelivered(delivering, inlineSettings(path, step), other)) return undefined;
   const problems: unknown[] = [];
   const report = (problem: unknown) => problems.push(problem);
   const { forEach, when } = other;
@@ -145,9 +158,14 @@ const buildIsFirstHost = ({ scope, build }: DeliveringStep): Expression =>
   build.call("contains", build.call("keys", buildFirstHost(scope.circuit, build)), scope.hostName(build));
 
 /** Returns the path of the file that a step edits, or undefined if the delivering step cannot or need not apply it. */
-function findEditedPath(other: StepDeclaration, { step }: DeliveringStep): Expression | undefined {
+function findEditedPath(
+  other: StepDeclaration,
+  { step, deliversModes }: DeliveringStep,
+): Expression | undefined {
   const { kind, settings } = other;
-  if (kind === undefined || !getPathOccupant(kind.schema)?.amends || setsWriteOnly(other)) return undefined;
+  const amends = kind && getPathOccupant(kind.schema)?.amends;
+  if (amends === undefined || (amends === "permissions" && !deliversModes) || setsWriteOnly(other))
+    return undefined;
   if (getText(other.ssh?.range) !== getText(step.ssh?.range) || getText(other.runOn) !== getText(step.runOn))
     return undefined;
   return findArgument(settings, "path");
@@ -170,12 +188,17 @@ const inlineSettings = (expression: Expression, step: StepDeclaration): Expressi
       });
 
 /** Checks whether the way in which two paths are written proves that the step delivers the edited path. */
-function isDelivered({ path: root, isDirectory }: DeliveringStep, path: Expression): boolean {
+function isDelivered(
+  { path: root, isDirectory }: DeliveringStep,
+  path: Expression,
+  { settings }: StepDeclaration,
+): boolean {
   const [outer, inner] = [root, path].map((one) => removeExtraSlashes(spell(one))) as [string, string];
   // `each` has a different value in each step.
   if (outer.includes("\0") && /\beach\b/.test(outer)) return false;
   const name = getDeliveredName(outer, inner);
-  return name !== undefined && (name !== "") === isDirectory;
+  if (name !== "") return name !== undefined && isDirectory;
+  return !isDirectory || findArgument(settings, "recurse") !== undefined;
 }
 
 /** Returns the literal text of a path, with the source code of each other part between NUL characters. */
@@ -202,8 +225,10 @@ function encodeEdit(
   build: SyntaxNodeBuilder,
 ): Expression {
   const { type, schema } = kind!;
+  // `triggers` does not affect the result, and often refers to the revision of the delivering step.
   const written = settings!.body.items.filter(
-    (item): item is Attribute => item.kind === "attribute" && Object.hasOwn(schema.attributes, item.name),
+    (item): item is Attribute =>
+      item.kind === "attribute" && item.name !== "triggers" && Object.hasOwn(schema.attributes, item.name),
   );
   const select = (affectsHost: boolean) =>
     build.object(

@@ -13,7 +13,7 @@ import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { inheritProvenance, recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { applyLaterEdits } from "../later-edits/apply-edits.ts";
+import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -138,7 +138,12 @@ async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
   reportBegin(work, { found, machine, recreate });
   const localRequest = dropPriorIfMoved(request, recreate);
   const local = { ...work, request: localRequest };
-  const outcome = await settle(converge(local, found).then((result) => applyLaterEdits(local, result)));
+  const outcome = await settle(
+    converge(local, found).then(
+      (result) => applyLaterEdits(local, result),
+      (error) => reapplyLaterEdits(local, error),
+    ),
+  );
   const started =
     outcome.status === "fulfilled"
       ? kind.starts?.(desired, found, outcome.value.facts, getStoredSettings(kind, localRequest))
@@ -226,7 +231,8 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   const { kind, request, desired } = work;
   const planned = privateDataAfterApply(kind, request);
   if (before === undefined) return planned;
-  const { found, machine, recreate = false } = before;
+  const { machine, recreate = false } = before;
+  const found = work.context.deliveries.findOriginal(work) ?? before.found;
   const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
   if (!recreate && !isCreate(request)) return data;
   const { inheritedPrivate } = request;

@@ -7,6 +7,7 @@ import { keptResponse } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -48,7 +49,11 @@ export async function removeStep(
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   if (getKeepReason(kind, prior, data) !== undefined) return deletedResponse(request);
   // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.
-  if (editsDeliveredFile(context, kind, request.prior, "restored")) return deletedResponse(request);
+  if (
+    getPathOccupant(kind.schema)?.amends === "content" &&
+    editsDeliveredFile(context, kind, request.prior, "restored")
+  )
+    return deletedResponse(request);
   const warnings: Diagnostic[] = [];
   const note = (warning: Diagnostic) => warnings.push(warning);
   const progress = { done: 0, stopping: context.stopping, isQuiet: request.sensitive === true, note };

@@ -12,6 +12,7 @@ import {
 import { groupBy } from "../../values/group-by.ts";
 import type { ConvergeResult, StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
+import { settle } from "../concurrency.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
@@ -38,7 +39,9 @@ export async function applyLaterEdits(
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
     const name = getName(desired, path);
     const delivered =
-      name === undefined ? undefined : kind.delivery.getDesiredHash({ settings: desired, name });
+      name === undefined
+        ? undefined
+        : kind.delivery.getDesiredHash({ settings: desired, facts: result.facts, name });
     const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
     if (delivered !== undefined)
       outcomes.push({ path, delivered, isComplete: await applyEdits(work, edits, proven) });
@@ -52,6 +55,21 @@ export async function applyLaterEdits(
     { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
   ]);
   return { ...result, editedFiles: new Map(records) };
+}
+
+/**
+ * Applies the established edits again after a step has failed, because the step may have restored some of its files
+ * before the failure. The later steps do not run in that case. It always throws the original error.
+ */
+export async function reapplyLaterEdits(work: StepApplyContext, error: unknown): Promise<never> {
+  const { context, kind, request, progress } = work;
+  if (!(error instanceof InstanceFailure) || context.stopping.aborted) throw error;
+  const records = decodePrivate(kind.schema, request.plannedPrivate).editedFiles;
+  const edits = parseLaterEdits(getLaterEdits(request.prior)).filter(
+    ({ path }) => records?.get(path)?.edited,
+  );
+  await settle(applyEdits({ ...work, progress: { ...progress } }, edits, []));
+  throw error;
 }
 
 /**
@@ -72,7 +90,8 @@ async function applyEdits(
     } catch (error) {
       if (!(error instanceof InstanceFailure) || work.context.stopping.aborted) throw error;
       if (proven.some((other) => isSameEdit(edit, other))) throw explainFailure(work, edit, error);
-      isComplete = false;
+      // Capabilities are not part of the recorded hash.
+      isComplete &&= toEditStep(work.context.kinds, edit)?.amends === "capabilities";
     }
   }
   return isComplete;
@@ -81,9 +100,12 @@ async function applyEdits(
 async function applyEdit({ context, session, progress }: StepApplyContext, edit: LaterEdit): Promise<void> {
   const step = toEditStep(context.kinds, edit);
   if (step === undefined) return;
-  const { kind, object } = step;
-  const operations = kind.operate(object, await context.facts.read(session, kind, object, "act"));
+  const { kind, object, amends } = step;
+  const found = await context.facts.read(session, kind, object, "act");
+  const operations = kind.operate(object, found);
   if (operations.length === 0) return;
+  // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
+  if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
   beginWriting(context, session);
   await context.restarts.track(getHostIdentity(session), undefined, () =>
     performGuarded({ context, session, kind }, object, operations, progress),

@@ -70,9 +70,10 @@ export function concealInFacts<F>(
       getHostHash(kind, settings, found, path),
     ];
     if (name === undefined || actual === undefined) continue;
-    const isConcealed =
-      actual === record?.edited && !outdated.includes(path) && actual !== getDesiredHash({ settings, name });
-    facts = withHash({ facts, name, sha256: isConcealed ? record.delivered : actual });
+    const isEdited =
+      actual === record?.edited && actual !== getDesiredHash({ settings, facts: found.facts, name });
+    const status = !isEdited ? undefined : outdated.includes(path) ? "outdated" : "current";
+    facts = withHash({ facts, name, status, sha256: status === "current" ? record!.delivered : actual });
   }
   // The cast is safe because the hook returns facts of the same kind.
   return { ...found, facts: facts as F };
@@ -94,9 +95,12 @@ export function concealLaterEdits(
   if (kind.role !== "step" || kind.delivery === undefined || !hasLaterEdits(prior, planned)) return context;
   const records = decodePrivate(kind.schema, privateData).editedFiles;
   const history = { before: getLaterEdits(prior), after: getLaterEdits(planned), records };
+  // A kind may query only the files that `later_edits` names, and the files of removed edits are needed too.
+  const all = [history.before, history.after].flatMap((list) => (Array.isArray(list) ? list : []));
   const read: FactReader["read"] = async (session, queried, object, purpose) => {
-    const found = await context.facts.read(session, queried, object, purpose);
-    return queried.type === kind.type ? concealInFacts(kind, object, found, history) : found;
+    if (queried.type !== kind.type) return context.facts.read(session, queried, object, purpose);
+    const found = await context.facts.read(session, queried, { ...object, later_edits: all }, purpose);
+    return concealInFacts(kind, object, found, history);
   };
   return { ...context, facts: { read }, unconcealed: context };
 }

@@ -6,19 +6,21 @@ import { impliedValue } from "../../values/json/implied-value.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
-import type { AttributeSchema } from "../../values/schema/schema.ts";
+import type { AttributeSchema, Occupant } from "../../values/schema/schema.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** A step that changes part of a file, in the form that the hooks of its kind expect. */
 interface EditStep {
   readonly kind: AnyStepImplementation;
   readonly object: PlainObject;
+  readonly amends: NonNullable<Occupant["amends"]>;
 }
 
 /** Returns the step that an edit stands for, or undefined if the edit is invalid, which the step itself reports. */
 export function toEditStep(kinds: ReadonlyMap<string, Kind>, edit: LaterEdit): EditStep | undefined {
   const kind = kinds.get(edit.type);
-  if (kind?.role !== "step" || !getPathOccupant(kind.schema)?.amends) return undefined;
+  const amends = kind && getPathOccupant(kind.schema)?.amends;
+  if (kind?.role !== "step" || amends === undefined) return undefined;
   const written = { ...edit.options, ...edit.settings };
   const object: Record<string, Plain> = {};
   for (const name of Object.keys(kind.schema.blocks)) object[name] = null;
@@ -27,7 +29,7 @@ export function toEditStep(kinds: ReadonlyMap<string, Kind>, edit: LaterEdit): E
     if (value === undefined || (value === null && attribute.required)) return undefined;
     object[name] = value;
   }
-  return { kind, object: { ...object, id: kind.id.of(object) } };
+  return { kind, amends, object: { ...object, id: kind.id.of(object) } };
 }
 
 /** Converts a value to the type of its setting, as the engine does. Returns undefined if that is not possible. */

@@ -11,6 +11,7 @@ import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { findClaimConflicts, getClaimIndexKeys } from "../claims/claim-conflicts.ts";
 import { findEditConflicts } from "../claims/edit-conflicts.ts";
+import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
@@ -125,6 +126,7 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
     ...findAttributeConflicts(claims),
     ...findPurgeConflicts(claims),
     ...findDeliveryConflicts(claims),
+    ...findAclMaskConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
   return direct.length > 0 ? direct : [...findClaimConflicts(instances), ...findEditConflicts(instances)];

@@ -18,6 +18,7 @@ import {
   describeInstance,
   diagnosticLocation,
   enforcedSettings,
+  isEnforced,
   type PlannedInstance,
 } from "./planned-instance.ts";
 import { findPurgeConflicts } from "./purge-conflicts.ts";
@@ -46,9 +47,6 @@ export function findDeliveryConflicts(claims: readonly PathRequirement[]): reado
     });
   });
 }
-
-const isEnforced = ({ wanted, type, planned }: PlannedInstance, name: string): boolean =>
-  (wanted ?? enforcedSettings(type.schema, planned)).has(name);
 
 const enforcesEntries = ({ entries, instance }: PathRequirement): boolean =>
   entries !== undefined && isEnforced(instance, "source");

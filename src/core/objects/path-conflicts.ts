@@ -84,7 +84,7 @@ export const findContentConflicts = (claims: readonly PathRequirement[]): readon
 
 /** Checks whether a delivering step applies the edit of another step itself. Returns true if that is not known yet. */
 export function isKeptEdit(writer: PathRequirement, { amends, instance, written }: PathRequirement): boolean {
-  if (writer.delivers === undefined || !amends) return false;
+  if (writer.delivers === undefined || amends !== "content") return false;
   const list = knownSetting(writer.instance.planned, "later_edits");
   if (list === undefined) return true;
   const names = (instance.type.schema.attributes.id?.reveals ?? []).filter((name) => name !== "path");
@@ -101,7 +101,7 @@ export function isKeptEdit(writer: PathRequirement, { amends, instance, written 
 
 /** Returns the conditions under which a delivering step keeps an edit, as the end of an error message. */
 export const adviseOnLaterEdit = (writer: PathRequirement, editor: PathRequirement): string =>
-  writer.delivers !== undefined && editor.amends
+  writer.delivers !== undefined && editor.amends === "content"
     ? ' An edit is kept only if its step comes after the delivering step in the same circuit, writes the path in the same way, has the same "ssh" and "run_on" settings, and refers only to steps before the delivering step. Neither step may have a write-only setting.'
     : "";
 

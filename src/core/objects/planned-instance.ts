@@ -99,3 +99,7 @@ export function diagnosticLocation({ subject, loaded }: PlannedInstance) {
         ...(range === undefined ? {} : { range }),
       };
 }
+
+/** Checks whether an instance reverts changes to a setting on the host. */
+export const isEnforced = ({ wanted, type, planned }: PlannedInstance, name: string): boolean =>
+  (wanted ?? enforcedSettings(type.schema, planned)).has(name);

@@ -197,7 +197,8 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
     delivery: delivery && {
       ...delivery,
-      getDesiredHash: ({ settings, name }) => delivery.getDesiredHash({ ...requests.object(settings), name }),
+      getDesiredHash: (request) =>
+        delivery.getDesiredHash({ ...request, ...requests.object(request.settings) }),
     },
     isPresent: isPresent && ((facts) => isPresent({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),

@@ -210,4 +210,12 @@ export {
 } from "./setting-diagnostics.ts";
 
 export * from "./toolkit.ts";
-export { describeLaterEdits, laterEdits } from "./later-edits.ts";
+export {
+  type DeliveryHooks,
+  type EditStatus,
+  findOutdatedFiles,
+  laterEdits,
+  describeLaterEdits,
+  parseLaterEdits,
+} from "./later-edits.ts";
+export { getDeliveredName } from "../../values/schema/file-roles.ts";

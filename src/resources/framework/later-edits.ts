@@ -83,18 +83,32 @@ export function describeLaterEdits(
   ];
 }
 
+/** The status of a file that is exactly as its edits left it. It is `outdated` if the file must be delivered again. */
+export type EditStatus = "current" | "outdated";
+
 /**
  * The hooks of a kind that delivers files that later steps may edit. A name is a path relative to the `path` of the
- * step. It is empty if the step delivers a single file.
+ * step. It is empty if the step delivers a single file. A hash is the SHA-256 of the content, or any other string that
+ * changes with the properties that the kind enforces.
  *
  * @template O the settings of the step
  * @template F the facts of the step
  */
 export interface DeliveryHooks<O, F> {
-  /** Returns the SHA-256 of the content that the step delivers, or undefined if it delivers no file with that name. */
-  readonly getDesiredHash: (request: { readonly settings: O; readonly name: string }) => string | undefined;
-  /** Returns the SHA-256 of a file on the host, or undefined if it is not a regular file. */
+  /** Returns the hash of the file that the step delivers, or undefined if it delivers no file with that name. */
+  readonly getDesiredHash: (request: {
+    readonly settings: O;
+    readonly facts: F;
+    readonly name: string;
+  }) => string | undefined;
+  /** Returns the hash of a file on the host, or undefined if it is not a regular file. */
   readonly getHash: (request: { readonly facts: F; readonly name: string }) => string | undefined;
   /** Returns the facts with another hash for a file, and without its content, because an edit may be sensitive. */
-  readonly withHash: (request: { readonly facts: F; readonly name: string; readonly sha256: string }) => F;
+  readonly withHash: (request: {
+    readonly facts: F;
+    readonly name: string;
+    readonly sha256: string;
+    /** It is undefined unless the file is exactly as its edits left it. */
+    readonly status: EditStatus | undefined;
+  }) => F;
 }

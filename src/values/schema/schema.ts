@@ -194,8 +194,10 @@ export interface Occupant<N extends string = string> {
   readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
-  /** Whether the step edits part of a file in a way that an earlier step that delivers the file can repeat. */
-  readonly amends?: boolean;
+  /** The property of a file that the step changes in a way that an earlier step that delivers the file can repeat. */
+  readonly amends?: "content" | "permissions" | "capabilities";
+  /** The permissions that the step grants with an ACL entry, such as `rwX`, and whether they apply below the path too. */
+  readonly grants?: { readonly permissions: string; readonly recurses: boolean };
   /** Set if later steps may edit the files of this step. Lists the settings that provide the content of those files. */
   readonly delivers?: readonly string[];
   /**

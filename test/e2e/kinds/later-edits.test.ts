@@ -1,15 +1,12 @@
 /** End-to-end tests for steps that edit a file that an earlier step delivers. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
-
-const deliverers = {
-  file: (root: string) => `file {\npath = "${root}/app.conf"\ncontent = file("site/app.conf")\n}`,
-  tree: (root: string) => `tree {\npath = "${root}"\nsource = "site"\n}`,
-};
+import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { converge, deliverers, publish, setUpDeliverers } from "./deliverers.ts";
 
 const editors = {
   line: (path: string, value: string) => `line {\npath = "${path}"\nregexp = "^a="\nline = "a=${value}"\n}`,
@@ -18,12 +15,17 @@ const editors = {
 
 describeLab("a later edit of a delivered file", () => {
   const lab = labHosts(1);
+  beforeAll(() => lab.hosts[0]!.must(setUpDeliverers));
 
   for (const [deliverer, editor, tags] of [
     ["tree", "line", []],
     ["file", "ini", ["exhaustive"]],
     ["tree", "ini", ["exhaustive"]],
     ["file", "line", ["exhaustive"]],
+    ["archive", "line", ["exhaustive"]],
+    ["git", "ini", ["exhaustive"]],
+    ["download", "line", ["exhaustive"]],
+    ["fragments", "ini", ["exhaustive"]],
   ] as const)
     test(`wins throughout the life cycle of ${deliverer} and ${editor}`, {
       tags: [...tags],
@@ -31,7 +33,7 @@ describeLab("a later edit of a delivered file", () => {
     }, async () => {
       const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${editor}`];
       const path = `${root}/app.conf`;
-      const { directory, run } = createCircuitFixture(
+      const { directory } = createCircuitFixture(
         lab,
         `step "deliver" {\n${deliverers[deliverer](root)}\n}\n# EDIT`,
       );
@@ -42,9 +44,8 @@ describeLab("a later edit of a delivered file", () => {
           circuit,
           template.replace("# EDIT", `step "edit" {\n${when}\n${editors[editor](path, value)}\n}`),
         );
-      const setSource = (text: string) => writeFileSync(join(directory, "site/app.conf"), text);
-      mkdirSync(join(directory, "site"));
-      setSource("a=1\nb=1\n");
+      const setSource = (text: string) => publish(host, directory, root, text);
+      await setSource("a=1\nb=1\n");
       const events: readonly [name: string, change: () => unknown, expected: string][] = [
         ["create", () => setEdit("2"), "a=2\nb=1\n"],
         ["drift", () => host.must(`echo c=1 >>${path}`), "a=2\nb=1\n"],
@@ -57,11 +58,10 @@ describeLab("a later edit of a delivered file", () => {
       ];
       for (const [name, change, expected] of events) {
         await change();
-        const output = await run("apply -auto-approve");
-        expect(await host.must(`cat ${path}`), `${name}: ${output}`).toBe(expected);
-        await run("plan -detailed-exitcode");
+        await converge(directory);
+        expect(await host.must(`cat ${path}`), name).toBe(expected);
       }
-      await run("destroy -auto-approve");
+      expect(await runInProcess(directory, "destroy", "-auto-approve")).toMatchObject({ status: 0 });
       await host.must(`test ! -e ${path}`);
     });
 

@@ -24,7 +24,7 @@ function validateCapability(name: string, show: Show): string | undefined {
 export type CapabilitiesSettings = typeof capabilitiesSettings;
 
 export const capabilitiesSettings = {
-  path: absolutePath(() => ({ fileType: "nothing", followsLinks: true })),
+  path: absolutePath(() => ({ fileType: "nothing", followsLinks: true, amends: "capabilities" })),
   capabilities: stringList({
     required: true,
     observed: true,

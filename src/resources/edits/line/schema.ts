@@ -29,7 +29,7 @@ type LineEditSettingName = (typeof editSettings)[number];
 const describeOccupiedFile: Occupies<LineEditSettingName | "follow"> = (known) => {
   const edits = createChangeTest(known);
   const fileType = known("state") === "absent" ? "nothing" : "file";
-  return { fileType, followsLinks: known("follow") === true, amends: true, ...(edits && { edits }) };
+  return { fileType, followsLinks: known("follow") === true, amends: "content", ...(edits && { edits }) };
 };
 
 /**

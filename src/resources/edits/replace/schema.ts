@@ -16,7 +16,7 @@ import { getKnownReplacement, replaceAll } from "./edit.ts";
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;
 
 const describeOccupiedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) => {
-  const file = { fileType: "file", followsLinks: known("follow") === true, amends: true } as const;
+  const file = { fileType: "file", followsLinks: known("follow") === true, amends: "content" } as const;
   const [regexp, replacement, after, before] = editSettings.map(known);
   const edit = getKnownReplacement({ regexp, replacement, after, before });
   const isInvalid = (source: string | null) =>

@@ -43,6 +43,8 @@ export interface FragmentFacts extends TextFile {
   readonly problem?: string;
   /** A machine-readable code for the error in `problem`, if available. */
   readonly cause?: FailureCause | undefined;
+  /** The SHA-256 of the content without the edits of later steps. It is only set if there are such steps. */
+  readonly uneditedHash?: string;
 }
 
 export type FragmentQueryKey = readonly [file: PathQueryKey, directory: string | null, pattern: string];

@@ -13,8 +13,10 @@
 
 import {
   checkWrite,
+  computeSha256,
   defineStep,
   definiteValue,
+  describeLaterEdits,
   errorAt,
   exactPrincipals,
   getFileText,
@@ -35,6 +37,7 @@ import {
   removeText,
   requireOwnerAndGroup,
   type Stored,
+  toContentPlaceholder,
   toWriteOptions,
   withFailureCause,
   writeText,
@@ -85,6 +88,12 @@ export const fragmentsKind = defineStep({
   apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
   import: pathImport,
+  delivery: {
+    getDesiredHash: ({ settings, facts }) => computeSha256(assemble(settings, facts.others)),
+    getHash: ({ facts: { content } }) => content && computeSha256(content),
+    withHash: ({ facts, sha256 }) => ({ ...facts, uneditedHash: sha256 }),
+  },
+  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
 });
 
 /** Concatenates the fragments from the configuration and from the host's directory, sorted bytewise by name. */
@@ -129,6 +138,12 @@ function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   }
 }
 
+/** Checks whether the file has the assembled content, apart from the edits of later steps. */
+const hasContent = ({ content, uneditedHash }: FragmentFacts, assembled: Buffer): boolean =>
+  uneditedHash === undefined
+    ? content?.equals(assembled) === true
+    : uneditedHash === computeSha256(assembled);
+
 function readValues({
   settings,
   facts,
@@ -138,9 +153,15 @@ function readValues({
   if (settings.directory !== null)
     return {
       ...metadata,
-      assembled: problem === undefined && content?.equals(assemble(settings, others)) === true,
+      assembled: problem === undefined && hasContent(facts, assemble(settings, others)),
     };
   if (settings.parts === null) return metadata;
+  // The content is not shown, because an edit may be sensitive.
+  if (facts.uneditedHash !== undefined) {
+    const assembled = assemble(settings);
+    const rendered = hasContent(facts, assembled) ? assembled.toString() : toContentPlaceholder(content!);
+    return { ...metadata, rendered };
+  }
   return { ...metadata, rendered: redactPrivateText(facts, settings.rendered ?? "") ?? getFileText(facts) };
 }
 
@@ -164,5 +185,6 @@ function writeAssembled(
   if (squatted) return [squatted];
   const keepsContent = settings.rendered === null && settings.assembled === null && prior?.assembled !== true;
   const options = { ...toWriteOptions(settings), parents: true };
-  return writeText(facts, (keepsContent && content) || assemble(settings, others), options);
+  const assembled = assemble(settings, others);
+  return writeText(facts, ((keepsContent || hasContent(facts, assembled)) && content) || assembled, options);
 }

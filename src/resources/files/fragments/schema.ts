@@ -7,6 +7,7 @@ import {
   checkGlob,
   fileMode,
   group,
+  laterEdits,
   onRemove,
   owner,
   rejectNullValues,
@@ -25,6 +26,7 @@ export const fragmentsSettings = {
     fileType: "file",
     followsLinks: known("follow") === true,
     whole: {},
+    delivers: [...renderedFrom, "directory"],
   })),
   parts: stringMap({
     optional: true,
@@ -72,5 +74,6 @@ export const fragmentsSettings = {
     description:
       "Whether the file matches its assembled parts. It is true after an apply, and null if `directory` is not set.",
   }),
+  later_edits: laterEdits,
   on_remove: onRemove,
 };

@@ -36,6 +36,7 @@ export const permissionsSettings = {
   path: absolutePath(() => ({
     fileType: "nothing",
     followsLinks: true,
+    amends: "permissions",
     adjusts: ["mode", "owner", "group"],
   })),
   mode: string({

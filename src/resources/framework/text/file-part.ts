@@ -401,7 +401,7 @@ export const occupiesFilePart =
   (known) => ({
     ...occupiesSystemFilePart(part)(known),
     followsLinks: known("follow") === true,
-    amends: true,
+    amends: "content",
   });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */

@@ -19,6 +19,7 @@ import {
   defineStep,
   definiteValue,
   describeEach,
+  describeLaterEdits,
   errorAt,
   knownEntries,
   listRevertedDrift,
@@ -33,6 +34,7 @@ import {
 } from "../../framework/index.ts";
 import { fetchAdvice, parseDigest } from "../download/fetch.ts";
 import { getTimeout } from "../shared/settings.ts";
+import { archiveDelivery } from "./delivery.ts";
 import { installArchive, uninstallArchive, uploadPath } from "./install.ts";
 import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
 import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings } from "./schema.ts";
@@ -95,7 +97,14 @@ export const archiveKind = defineStep({
       return { path, name };
     },
   },
-  display: { details: ({ before, after }) => listRevertedDrift(before.differing, after.differing) },
+  delivery: archiveDelivery,
+  display: {
+    hidden: ["later_edits"],
+    details: ({ before, after }) => [
+      ...listRevertedDrift(before.differing, after.differing),
+      ...describeLaterEdits(before, after),
+    ],
+  },
 });
 
 function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): Problems {
@@ -211,7 +220,7 @@ function deleteArchive({
   return [
     {
       do: "script",
-      script: uninstallArchive(path, manifest, on_remove !== "delete"),
+      script: uninstallArchive(path, manifest, on_remove !== "delete", facts.edited),
       purpose: `remove the archive's files from ${path}`,
       dedicatedChannel: true,
       work: manifest,

@@ -183,10 +183,11 @@ echo ${fingerprint} >"$manifest.done"
 
 /**
  * An awk program that reads the output of stat and then the manifest. It prints the manifest lines of the added files
- * whose size or modification time has changed if `modified` is 1, and all other lines if it is 0.
+ * whose size or modification time has changed if `modified` is 1, and all other lines if it is 0. The files in
+ * `$c3x_edited` count as unmodified.
  */
 const selectModifiedProgram = `${parseEntryRule}
-!listed { now[path] = part[4] ":" part[5]; next }
+!listed { if (!index(ENVIRON["c3x_edited"], "\\n" path "\\n")) now[path] = part[4] ":" part[5]; next }
 (part[1] == "new" && part[2] !~ /^4/ && (path in now) && now[path] != part[5] ":" part[6]) == modified`;
 
 const removeUnmodified = script`c3x_select() { c3x_stat_listed "$manifest" | awk ${selectModifiedProgram} - listed=1 modified="$1" "$manifest"; }
@@ -199,16 +200,19 @@ c3x_select 0 | c3x_remove_listed || exit
  * created it and it is now empty.
  *
  * @param keepsModified whether files that were modified after the extraction are kept and reported
+ * @param edited the paths of the files that only later steps have modified
  */
 export const uninstallArchive = (
   path: string,
   manifest: string,
   keepsModified: boolean,
+  edited: readonly string[] = [],
 ): Script => script`${enterDirectory(path, true)}
 ${statListedFunction}
 ${removeListedFunction}
 ${stagingFunctions(manifest)}
 c3x_clean
+export c3x_edited=${`\n${edited.join("\n")}\n`}
 ${keepsModified ? removeUnmodified : raw('c3x_remove_listed <"$manifest" || exit')}
 if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi
 rm -f -- "$manifest" "$manifest".* || exit

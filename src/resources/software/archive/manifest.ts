@@ -21,9 +21,11 @@ import {
   raw,
   reportSlowRead,
   type Script,
+  type Sections,
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
+import { type EditStatuses, listEditedNames } from "../shared/edited-files.ts";
 import { parseUnsafeLocation, reportLocation } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
@@ -46,9 +48,30 @@ export interface ArchiveFacts {
    * exist.
    */
   readonly realId?: string | undefined;
+  /** It is only set if later steps edit paths in the destination. */
+  readonly editable?: EditableFiles;
+  /** The absolute paths of the files that only later steps have changed. */
+  readonly edited?: readonly string[];
 }
 
-export type ArchiveQueryKey = readonly [manifestName: string, path: string, hostSource: string, name: string];
+/** The state of the extracted files that is needed to track later edits. All names are relative to `root`. */
+export interface EditableFiles {
+  /** The destination with symbolic links resolved. */
+  readonly root: string;
+  /** The edited names that the archive delivers. */
+  readonly names: ReadonlySet<string>;
+  /** The current output of stat for each changed file, which is empty for a removed one. */
+  readonly changes: ReadonlyMap<string, string>;
+  readonly statuses?: EditStatuses;
+}
+
+export type ArchiveQueryKey = readonly [
+  manifestName: string,
+  path: string,
+  hostSource: string,
+  name: string,
+  ...editedNames: string[],
+];
 
 /** Returns `PATH`, or `PATH:NAME` for an archive with a name. */
 export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" | "name">): string =>
@@ -69,12 +92,13 @@ c3x_stat_listed() {
 export const parseEntryRule = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
 
 /**
- * An awk program that prints the extracted files that have changed on the host. Directories are only checked for
- * existence, because their modification time changes with their contents and other steps may set their mode.
+ * An awk program that prints the manifest name, the current status and the path of each changed file. Directories are
+ * only checked for existence, because their modification time changes with their contents and other steps may set
+ * their mode.
  */
 const compareProgram = `${parseEntryRule}
 !listed { now[path] = $1; next }
-part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " path }`;
+part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " now[path] " " path }`;
 
 const functions = lines([reportLocation, statListedFunction, raw(factsLibrary), raw("set --")]);
 
@@ -84,6 +108,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
     settings.path,
     settings.checksum === null ? (definiteValue(settings.host_source) ?? "") : "",
     definiteValue(settings.name) ?? "",
+    ...listEditedNames(settings),
   ],
   buildScript: (subjects) =>
     buildRecordsScript(
@@ -102,19 +127,42 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
       new Set(splitNonEmptyLines(records.at(-1)!.get("differing"))),
       (line) => line.split(" ", 1)[0],
     );
-    return subjects.map(([name], i) => {
+    return subjects.map(([name, , , suffix, ...editedNames], i) => {
       const record = records[i]!;
-      const paths = (differing.get(name) ?? []).map((line) => line.slice(name.length + 1)).sort();
+      const changes = new Map(
+        (differing.get(name) ?? []).map((line) => {
+          const [, status = "", ...words] = line.split(" ");
+          return [words.join(" "), status];
+        }),
+      );
       const facts = {
         manifest: record.get("manifest")!,
         fingerprint: record.get("fingerprint"),
         realId: record.get("real"),
-        differing: [...splitNonEmptyLines(record.get("newer")), ...paths],
+        differing: [...splitNonEmptyLines(record.get("newer")), ...[...changes.keys()].sort()],
+        ...(editedNames.length > 0 && parseEditable(record, suffix, changes)),
       };
       return parseUnsafeLocation(record) ?? { state: "present", facts };
     });
   },
 };
+
+function parseEditable(
+  record: Sections,
+  archiveName: string,
+  changes: ReadonlyMap<string, string>,
+): Pick<ArchiveFacts, "editable"> {
+  const root = record.get("real")?.slice(0, archiveName === "" ? undefined : -archiveName.length - 1);
+  if (root === undefined || !record.has("fingerprint")) return {};
+  const toName = (path: string) => (path.startsWith(`${root}/`) ? [path.slice(root.length + 1)] : []);
+  return {
+    editable: {
+      root,
+      names: new Set(["", ...splitNonEmptyLines(record.get("delivered")).flatMap(toName)]),
+      changes: new Map([...changes].flatMap(([path, status]) => toName(path).map((name) => [name, status]))),
+    },
+  };
+}
 
 /**
  * Defines the shell function `c3x_remove_listed`, which reads manifest lines and deletes the files that the archive

@@ -6,6 +6,7 @@ import {
   driftList,
   each,
   hostPath,
+  laterEdits,
   matching,
   number,
   onRemove,
@@ -46,7 +47,12 @@ const checkOwnerName = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export const archiveSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
+    ...absolutePath(() => ({
+      fileType: "directory",
+      followsLinks: true,
+      fills: true,
+      delivers: sourceSettings,
+    })),
     description:
       "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",
   },
@@ -132,6 +138,7 @@ export const archiveSettings = {
       "A hash of the settings that determine which files are extracted. The value is `incomplete` after an interrupted apply.",
   }),
   differing: driftList(sourceSettings, "The extracted files that have been modified or removed on the host."),
+  later_edits: laterEdits,
   on_remove: onRemove,
 };
 

@@ -18,10 +18,12 @@ import {
   defineStep,
   definiteValue,
   deleteWholeFile,
+  describeLaterEdits,
   describeNonFile,
   describePathConflict,
   type FailureCause,
   type FileFacts,
+  findOutdatedFiles,
   hasAnyChange,
   lines,
   type ModifyRequest,
@@ -81,7 +83,21 @@ export const downloadKind = defineStep({
   apply: applyDownload,
   delete: deleteWholeFile,
   import: pathImport,
+  delivery: {
+    // Without a SHA-256 checksum, the hash is only known after the download.
+    getDesiredHash: ({ settings, facts }) => definiteValue(settings.sha256) ?? getFileHash(facts),
+    getHash: ({ facts }) => getFileHash(facts),
+    withHash({ facts, sha256 }) {
+      if (facts.kind !== "file") return facts;
+      const { content: _content, ...rest } = facts;
+      return { ...rest, sha256 };
+    },
+  },
+  display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
 });
+
+const getFileHash = (facts: FileFacts): string | undefined =>
+  facts.kind === "file" ? facts.sha256 : undefined;
 
 /**
  * Computes the planned value of `sha256`. The apply downloads the file if this value is unknown or differs from the
@@ -94,8 +110,12 @@ function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
     digest === undefined ? ["url", "checksum", "checksum_url", "triggers"] : ["checksum"],
   );
   if (!isEdited && diff.isIgnored("url")) return;
+  // Undoing an edit requires a new download, and the server may have other content by now.
+  const undoesEdit =
+    findOutdatedFiles(diff.prior("later_edits"), definiteValue(diff.get("later_edits"))).length > 0;
   if (digest?.length === 64) diff.setNew("sha256", digest);
-  else if (isEdited || diff.prior("sha256") !== diff.lastApplied("sha256")) diff.setNewComputed("sha256");
+  else if (isEdited || undoesEdit || diff.prior("sha256") !== diff.lastApplied("sha256"))
+    diff.setNewComputed("sha256");
 }
 
 function applyDownload({
@@ -117,7 +137,7 @@ function applyDownload({
   if (adjust.length === 0 || !facts.shared) return adjust;
   // Other users can write to this directory, so chown and chmod on the existing file would be open to a symlink race.
   // Set the owner and mode on a new copy instead.
-  if (facts.hidden) return [download];
+  if (facts.hidden || desired.later_edits !== null) return [download];
   const copy = script`${printPinnedFile(path, false, "")} >${newFile} || exit`;
   return [
     writeOperation(

@@ -4,6 +4,7 @@ import {
   backup,
   fileMode,
   group,
+  laterEdits,
   onRemove,
   owner,
   stepTriggers,
@@ -13,7 +14,12 @@ import {
 import { checkUrl, fetchSettings } from "./fetch.ts";
 
 export const downloadSettings = {
-  path: absolutePath(() => ({ fileType: "file", followsLinks: false, whole: {} })),
+  path: absolutePath(() => ({
+    fileType: "file",
+    followsLinks: false,
+    whole: {},
+    delivers: ["url", "checksum"],
+  })),
   url: string({
     required: true,
     inheritsHostValue: true,
@@ -37,6 +43,7 @@ export const downloadSettings = {
     follows: ["url", "checksum"],
     description: "The SHA-256 checksum of the content, in lowercase hexadecimal.",
   }),
+  later_edits: laterEdits,
   on_remove: onRemove,
 };
 

@@ -5,7 +5,8 @@
 
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import beginScript from "./begin-checkout.sh";
-import { allowRootOwnedRepository, gitEnvironment, gitTrustChecks } from "./facts.ts";
+import { listRestorableFiles, restoreBeforeSwitch } from "./delivery.ts";
+import { allowRootOwnedRepository, type GitCheckoutStatus, gitEnvironment, gitTrustChecks } from "./facts.ts";
 import fetchCommitScript from "./fetch-commit.sh";
 import prepareSwitchLibrary from "./prepare-switch.sh";
 import resolveRefScript from "./resolve-ref.sh";
@@ -14,7 +15,7 @@ import switchTreeScript from "./switch-tree.sh";
 import updateSubmodulesScript from "./update-submodules.sh";
 
 /** Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory. */
-export function checkOut(desired: Desired<GitSettings>): Script {
+export function checkOut(desired: Desired<GitSettings>, current: GitCheckoutStatus | undefined): Script {
   const keys = desired.signed_by ?? [];
   const policy = desired.local_changes ?? "refuse";
   return lines([
@@ -25,19 +26,22 @@ export function checkOut(desired: Desired<GitSettings>): Script {
     script`url=${desired.url} ref=${desired.ref ?? "HEAD"} commit=${desired.commit ?? ""} branch=${desired.branch ?? ""}
 depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     raw(beginScript),
-    ...(policy === "refuse" ? [refuseEdits] : []),
+    ...(policy === "refuse" ? [refuseEdits(current ? listRestorableFiles(current) : [])] : []),
     isCommit(desired.ref) ? raw('commit=$ref branch="" source=') : raw(resolveRefScript),
     ...(policy === "discard" ? [] : [findLocalCommits]),
     raw(fetchCommitScript),
     ...(keys.length === 0 ? [] : [verifySignature(keys)]),
     raw(prepareSwitchLibrary),
+    raw('c3x_prepare_switch "$commit" "$force" "$interrupted"'),
+    restoreBeforeSwitch(current),
     raw(switchTreeScript),
     ...(desired.submodules ? [raw(updateSubmodulesScript)] : []),
   ]);
 }
 
-const refuseEdits = script`if [ -z "$force" ]; then
-  edits=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+/** Returns a script that fails if any tracked file other than the exempt ones is modified. */
+const refuseEdits = (exempt: readonly string[]): Script => script`if [ -z "$force" ]; then
+  edits=$(git status --porcelain --untracked-files=no --ignore-submodules=all -- . ${exempt.map((file) => `:(exclude,literal)${file}`)}) || exit
   [ -z "$edits" ] || c3x_fail "$edits" 'These files were edited on the host. Set local_changes to "discard" or "keep".'
 fi`;
 

@@ -33,12 +33,14 @@ import {
   trustChecks,
   unreadable,
 } from "../../framework/index.ts";
+import { type EditStatuses, listEditedNames } from "../shared/edited-files.ts";
 import {
   asOwnerFunctions,
   parseUnsafeLocation,
   reportLocation,
   reportOwner,
 } from "../shared/run-as-owner.ts";
+import hashEditsLibrary from "./hash-edits.sh";
 import { type GitSettings, isCommit } from "./schema.ts";
 import trustLibrary from "./trust.sh";
 
@@ -57,7 +59,7 @@ export interface GitFacts extends ResolvedDirectory {
   readonly remote?: ReadonlyMap<string, string>;
 }
 
-export type GitQueryKey = readonly [path: string, owner: string];
+export type GitQueryKey = readonly [path: string, owner: string, ...editedNames: string[]];
 
 export interface GitCheckoutStatus {
   readonly url: string;
@@ -70,7 +72,11 @@ export interface GitCheckoutStatus {
    * world-writable locations such as `/tmp`.
    */
   readonly squatter?: EntryOwnership | undefined;
+  /** The modified tracked files, including those that later steps have edited. */
   readonly editedFiles: readonly string[];
+  /** The hash of the differences from the commit, for each tracked name that a later step edits. */
+  readonly hashes: ReadonlyMap<string, string>;
+  readonly statuses?: EditStatuses;
   /** The submodules that are missing, modified, or at a different commit. */
   readonly staleSubmodules: readonly string[];
 }
@@ -114,8 +120,14 @@ ${gitTrustChecks}
 c3x_require_trusted_checkout . || exit
 git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
 printf '# url %s\n' "$(git config remote.origin.url)"
-[ ! -f .gitmodules ] || git submodule status --recursive
-echo '# end'`;
+[ ! -f .gitmodules ] || git submodule status --recursive`;
+
+/** Returns the end of the status script, which reads the names that later steps edit. */
+const finishStatus = (names: readonly string[]): Script =>
+  lines([
+    ...(names.length === 0 ? [] : [raw(hashEditsLibrary), script`c3x_hash_edits ${names}`]),
+    raw("echo '# end'"),
+  ]);
 
 /**
  * Defines the shell function `c3x_checkout`, which reads the status of one checkout. It uses a timeout, because the
@@ -141,15 +153,22 @@ c3x_checkout() (
   c3x_find_owner
   c3x_report_owner . "$2"
   ${printUntrustedOwner}
+  c3x_status="$c3x_status; $3"
   if [ -z "$c3x_user" ]; then c3x_section status "$(c3x_as_user "$c3x_status" 2>&1)"
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
 
 export const gitFacts: FactQuery<GitFacts, GitQueryKey, Planned<GitSettings>> = {
-  subject: ({ path, owner }) => [removeExtraSlashes(path), definiteValue(owner) ?? ""],
+  subject: (settings) => [
+    removeExtraSlashes(settings.path),
+    definiteValue(settings.owner) ?? "",
+    ...listEditedNames(settings),
+  ],
   buildScript: (subjects) =>
     buildRecordsScript(
-      subjects.map((subject) => script`c3x_checkout ${subject}`),
+      subjects.map(
+        ([path, owner, ...names]) => script`c3x_checkout ${path} ${owner} ${finishStatus(names).text}`,
+      ),
       functions,
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseGitFacts),
@@ -189,6 +208,7 @@ function parseCheckout(printed: readonly string[]): GitCheckoutStatus | undefine
     url: (all(/^# url (.*)/)[0] ?? "").replace(/(?<=:\/\/)[^/@]*:[^/]*@|(?<=^https?:\/\/)[^/]*@/i, "***@"),
     branch: all(/^# branch\.head (?!\(detached\))(.*)/)[0] ?? null,
     editedFiles: all(/^(?:1 .. N(?:\S+ ){6}|u (?:\S+ ){9})(.*)/),
+    hashes: new Map(all(/^# edit (.*)/).map((text) => [text.replace(/^\S* ?/, ""), text.split(" ", 1)[0]!])),
     staleSubmodules: [...new Set(all(/^(?:1 .. S(?:\S+ ){6}|-[0-9a-f]+ )(.*)/))],
   };
 }

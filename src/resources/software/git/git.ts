@@ -20,6 +20,7 @@ import {
   defineStep,
   definiteValue,
   describeEach,
+  describeLaterEdits,
   didYouMean,
   enterDirectory,
   excerpt,
@@ -59,6 +60,7 @@ import {
 } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
+import { gitDelivery, listEditedFiles, restoreEditedFiles } from "./delivery.ts";
 import {
   type GitCheckoutStatus,
   type GitFacts,
@@ -121,7 +123,9 @@ export const gitKind = defineStep({
   delete: deleteCheckout,
   removal: { dataLoss: { location: "the checkout" } },
   import: pathImport,
+  delivery: gitDelivery,
   display: {
+    hidden: ["later_edits"],
     details: ({ before, after }) => describeChanges(before, after),
     drift: ({ settings }) => (settings.upstream === null ? undefined : "the remote branch has moved"),
     removal: ({ settings }) =>
@@ -141,6 +145,7 @@ function describeChanges(
   return [
     ...moved.map((name): PlanDetail => ["~", `${name} ${short(before[name])} -> ${short(after[name])}`]),
     ...listRevertedDrift(before.modified, after.modified),
+    ...describeLaterEdits(before, after),
   ];
 }
 
@@ -149,9 +154,10 @@ const listDrift = (
   settings: Pick<Stored<GitSettings>, "owner" | "local_changes" | "submodules">,
 ): readonly string[] => [
   ...describeOwnerMismatch(settings.owner, checkout.owner),
+  ...listEditedFiles(checkout, "outdated"),
   ...(settings.local_changes === "keep"
     ? []
-    : [...checkout.editedFiles, ...(settings.submodules ? checkout.staleSubmodules : [])]),
+    : [...listEditedFiles(checkout, undefined), ...(settings.submodules ? checkout.staleSubmodules : [])]),
 ];
 
 function readValues({
@@ -216,7 +222,7 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
  * other hosts.
  */
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
-  const files = checkout?.editedFiles ?? [];
+  const files = checkout === undefined ? [] : listEditedFiles(checkout, undefined);
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
   const detail = `These files in ${planned.path} were edited on the host: ${truncateDriftList(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
   return [
@@ -248,7 +254,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   return [
     {
       do: "script",
-      script: runAsOwner(desired, checkOut(target)),
+      script: runAsOwner(desired, checkOut(target, checkout)),
       purpose: `check out ${path}`,
       dedicatedChannel: true,
       timeout: getTimeout(desired),
@@ -264,7 +270,12 @@ const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>):
 function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
   const { path } = prior;
   if (facts.checkout === undefined) return [];
-  const isDisposable = lines([gitEnvironment(), gitTrustChecks, raw(isDisposableScript)]);
+  const isDisposable = lines([
+    gitEnvironment(),
+    gitTrustChecks,
+    restoreEditedFiles(facts.checkout),
+    raw(isDisposableScript),
+  ]);
   const ifDisposable = script`(${enterDirectory(path, true)}
 ${asOwnerFunctions}
 c3x_find_owner

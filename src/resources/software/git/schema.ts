@@ -6,6 +6,7 @@ import {
   driftList,
   each,
   hostPath,
+  laterEdits,
   matching,
   number,
   oneOf,
@@ -33,7 +34,7 @@ const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as c
 
 export const gitSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
+    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true, delivers: ["path"] })),
     inheritsHostValue: true,
   } as const,
   url: string({
@@ -114,6 +115,7 @@ export const gitSettings = {
     ["path"],
     "The tracked files and submodules that differ from the checked-out commit. The list also contains an entry if the checkout directory is not owned by `owner`.",
   ),
+  later_edits: laterEdits,
   on_remove: onRemove,
 };
 

@@ -1,4 +1,4 @@
-# Checks out $commit, on $branch if that is set. Needs prepare-switch.sh.
+# Checks out $commit, on $branch if that is set. Needs prepare-switch.sh, whose c3x_prepare_switch must have run.
 #
 # If there are no local edits to keep, a marker file records the commit first. After an interrupted checkout, the
 # marker lets the next run overwrite the half-updated files. The marker is deleted if git fails without changing any
@@ -6,7 +6,6 @@
 #
 # --no-overwrite-ignore protects ignored files, such as .env, that the new commit starts to track.
 
-c3x_prepare_switch "$commit" "$force" "$interrupted"
 created="" old_url="" previous=$(git rev-parse -q --verify HEAD)
 if [ -d .git ] && { [ -n "$overwrite" ] || c3x_is_clean; }; then echo "$commit" >.git/conn3x-switching; fi
 if [ -n "$branch" ]; then set -- -B "$branch"; else set -- --detach; fi

@@ -1,0 +1,40 @@
+/**
+ * @module Tracks the later edits of a step whose list of files exists only on the host, such as `archive` and `git`.
+ * Such a step has no hash of its content. It reports a fixed value for a delivered name, and a hash of the differences
+ * for a changed one. A name can be a directory, because an edit such as a recursive `acl` changes all files below it.
+ */
+import {
+  type EditStatus,
+  getDeliveredName,
+  type Plain,
+  parseLaterEdits,
+  removeExtraSlashes,
+} from "../../framework/index.ts";
+
+/** The hash of a name that is exactly as the step delivered it. */
+export const unchangedHash = "unchanged";
+
+/** The status of each name that is exactly as its later edits left it. */
+export type EditStatuses = ReadonlyMap<string, EditStatus>;
+
+/** Returns the names that later steps edit, relative to the `path` of the step. */
+export function listEditedNames(settings: {
+  readonly path: string;
+  readonly later_edits: Plain | undefined;
+}): readonly string[] {
+  const root = removeExtraSlashes(settings.path);
+  const names = parseLaterEdits(settings.later_edits).flatMap(
+    ({ path }) => getDeliveredName(root, path) ?? [],
+  );
+  return [...new Set(names)].filter((name) => !name.includes("\n"));
+}
+
+/** Checks whether a file is the named one or is below it. Both are relative to the `path` of the step. */
+export const isAtOrBelow = (name: string, file: string): boolean =>
+  name === "" || getDeliveredName(name, file) !== undefined;
+
+/** Returns the status of the later edits of a file, or undefined if they do not explain its changes. */
+export function getEditStatus(statuses: EditStatuses | undefined, file: string): EditStatus | undefined {
+  const found = [...(statuses ?? [])].flatMap(([name, status]) => (isAtOrBelow(name, file) ? [status] : []));
+  return found.includes("outdated") ? "outdated" : found[0];
+}
