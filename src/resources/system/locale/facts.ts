@@ -7,7 +7,7 @@ import {
   splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
-import { definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
+import { charmapName, definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
 
 export const listPath = "/etc/locale.gen";
 
@@ -19,6 +19,8 @@ export interface LocaleFacts {
   /** Whether the locale is missing from `/etc/locale.gen`, so that an upgrade of the C library would remove it. */
   readonly unlisted: boolean;
   readonly hasDefinition: boolean;
+  /** Whether the character map in the locale's name is installed. */
+  readonly hasCharmap: boolean;
   /** The lines of `/usr/share/i18n/SUPPORTED`, such as `de_DE.UTF-8 UTF-8` (locale name and character map). */
   readonly supported: readonly string[];
   readonly settings: { readonly path: string; readonly file: TextFile };
@@ -36,6 +38,9 @@ c3x_show ${supportedPath}
 if [ -e /etc/debian_version ]; then c3x_section debian; fi
 for name in ${names.map(definitionName)}; do
   if [ -f "/usr/share/i18n/locales/$name" ]; then c3x_section "definition $name"; fi
+done
+for name in ${names.flatMap((name) => charmapName(name) ?? [])}; do
+  if [ -f "/usr/share/i18n/charmaps/$name.gz" ] || [ -f "/usr/share/i18n/charmaps/$name" ]; then c3x_section "charmap $name"; fi
 done`,
   facts([list, debian, systemd], sections, name) {
     const isSameLocale = (other: string) => normalizeLocale(other) === normalizeLocale(name);
@@ -48,6 +53,7 @@ done`,
       list: list!,
       unlisted: list!.content !== undefined && !isBuiltIn(name) && !isListed,
       hasDefinition: sections.has(`definition ${definitionName(name)}`),
+      hasCharmap: sections.has(`charmap ${charmapName(name)}`),
       supported: splitNonEmptyLines(sections.get(supportedPath)),
       settings,
       isDefault: isSameLocale(readShellVariable(settings.file, "LANG") ?? ""),

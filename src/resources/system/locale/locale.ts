@@ -33,7 +33,7 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
-import { definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
+import { charmapName, definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
 
 type LocaleSettings = typeof localeSettings;
 
@@ -88,13 +88,16 @@ export const localeKind = defineStep({
 
 /**
  * Returns the locale name and character map to pass to localedef. Returns undefined if the locale is not in the host's
- * `SUPPORTED` file and its name has no suffix such as `.UTF-8`.
+ * `SUPPORTED` file and its name does not end with an installed character map, such as `.UTF-8`.
  */
-function findLocaleEntry(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
+function findLocaleEntry(
+  name: string,
+  { supported, hasCharmap }: LocaleFacts,
+): readonly string[] | undefined {
   const line = supported.find((one) => isEntryForLocale(one, name));
   if (line !== undefined) return splitWords(line);
-  const codeset = /\.([^@]+)/.exec(name)?.[1];
-  return codeset === undefined ? undefined : [name, codeset.toUpperCase().replace(/^UTF8$/, "UTF-8")];
+  const charmap = charmapName(name);
+  return charmap !== undefined && hasCharmap ? [name, charmap] : undefined;
 }
 
 function checkCanGenerate(name: string, facts: LocaleFacts): Problems {

@@ -24,3 +24,10 @@ export function isEntryForLocale(line: string, name: string): boolean {
   const withCodeset = definitionName(listed).replace(/@|$/, (end) => `.${charmap}${end}`);
   return [listed, withCodeset].map(normalizeLocale).includes(normalizeLocale(name));
 }
+
+/** Returns the character map that a locale's name specifies, such as `UTF-8` for `de_DE.utf8`, or undefined if it has none. */
+export const charmapName = (name: string): string | undefined =>
+  /\.([^@]+)/
+    .exec(name)?.[1]
+    ?.toUpperCase()
+    .replace(/^UTF8$/, "UTF-8");
