@@ -1,0 +1,89 @@
+/** Triggers the diagnostic codes of the MySQL and PostgreSQL kinds. */
+import { beforeAll, describe } from "vitest";
+import { mysql, psql } from "../../contract/database-cases.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { installScript } from "../software/software-fixture.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+describeLab("diagnostic codes of databases", () => {
+  const lab = labHosts(1);
+  const triggers = defineDiagnosticCases(lab);
+  const startServer = (packages: string, service: string) =>
+    beforeAll(() => lab.hosts[0].must(`${installScript(packages)} && systemctl start ${service}`), 500_000);
+
+  triggers("mysql_grant", "table-requires-database", {
+    settings: 'user = "app"; database = "*"; table = "pages"; privileges = ["SELECT"]',
+    detail: '"table" cannot be used with database = "*"',
+  });
+  triggers("mysql_user", "anonymous-database-account", {
+    settings: 'name = ""',
+    detail: "matches every user",
+  });
+  const grant = 'role = "app"; database = "postgres"';
+  triggers("postgresql_grant", "missing-argument", {
+    settings: `${grant}; on = "table"; privileges = ["SELECT"]`,
+    detail: '"object" is required',
+  });
+  triggers("postgresql_grant", "inapplicable-setting", {
+    settings: `${grant}; on = "database"; object = "pages"; privileges = ["CONNECT"]`,
+    detail: '"object" has no effect',
+  });
+
+  describe("with MariaDB", { tags: ["exhaustive"] }, () => {
+    startServer("mariadb-server", "mariadb");
+
+    triggers("mysql_user", "password-ignored", {
+      settings: 'name = "app"; plugin = "unix_socket"; password = "some-word"',
+      detail: "does not use a password",
+    });
+    triggers("mysql_user", "account-without-password", {
+      settings: 'name = "app"',
+      detail: "without a password",
+    });
+    triggers("mysql_user", "password-may-be-logged", {
+      setUp: mysql("INSTALL SONAME 'simple_password_check'"),
+      settings: 'name = "app"; password = "Some-word-1"',
+      detail: "strict_password_validation is enabled",
+      cleanUp: mysql("UNINSTALL SONAME 'simple_password_check'"),
+    });
+    triggers("mysql_user", "database-lockout", {
+      settings: 'name = "root"; locked = true',
+      detail: "the account that Conn3x uses",
+    });
+    triggers("mysql_database", "system-database", {
+      settings: 'name = "mysql"; state = "absent"',
+      detail: "Conn3x will not drop it",
+    });
+    triggers("mysql_grant", "unknown-privilege", {
+      setUp: mysql("CREATE USER reader@localhost"),
+      settings: 'user = "reader"; database = "mysql"; privileges = ["SELCT"]',
+      detail: 'Did you mean "SELECT"',
+    });
+  });
+
+  describe("with PostgreSQL", { tags: ["exhaustive"] }, () => {
+    startServer("postgresql", "postgresql");
+
+    triggers("postgresql_database", "in-place-update-unsupported", {
+      setUp: psql("CREATE DATABASE wiki TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'"),
+      settings: 'name = "wiki"; encoding = "LATIN1"',
+      detail: "The encoding of the existing database is UTF8",
+    });
+    triggers("postgresql_database", "system-database", {
+      settings: 'name = "template1"; state = "absent"',
+      detail: "Conn3x will not drop it",
+    });
+    triggers("postgresql_role", "database-lockout", {
+      settings: 'name = "postgres"; login = false',
+      detail: "the account that Conn3x uses",
+    });
+    triggers("postgresql_grant", "database-connection-not-allowed", {
+      settings: 'role = "pg_monitor"; database = "template0"; on = "schema"; privileges = ["USAGE"]',
+      detail: "does not accept connections",
+    });
+    triggers("postgresql_grant", "unknown-privilege", {
+      settings: 'role = "pg_monitor"; database = "postgres"; on = "database"; privileges = ["SELECT"]',
+      detail: "SELECT cannot be granted",
+    });
+  });
+});
