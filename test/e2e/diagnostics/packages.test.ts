@@ -1,0 +1,171 @@
+/** Triggers the diagnostic codes of packages, repositories and the kinds that configure dpkg. */
+import { beforeAll, describe } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { testRepositoryScript } from "../kinds/apt-test-repository.ts";
+import { unpackScript } from "../software/software-fixture.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+/** Returns the scripts that hide programs in /usr/bin and restore them. */
+const without = (programs: string) => ({
+  setUp: `for name in ${programs}; do mv /usr/bin/$name /usr/bin/$name.hidden; done`,
+  cleanUp: `for name in ${programs}; do mv /usr/bin/$name.hidden /usr/bin/$name; done`,
+});
+
+describeLab("diagnostic codes of packages", () => {
+  const lab = labHosts(1);
+  const triggers = defineDiagnosticCases(lab);
+  const withoutApt = without("apt-get");
+
+  triggers("alternatives", "unknown-alternatives-group", {
+    settings: 'name = "pagre"; path = "/bin/more"',
+    detail: 'Did you mean "pager"',
+  });
+  triggers("alternatives", "unknown-alternative", {
+    settings: 'name = "pager"; path = "/bin/cat"',
+    detail: "/bin/cat is not a registered alternative for pager",
+  });
+
+  const question = 'question = "debconf/priority"';
+  triggers("debconf", "missing-argument", {
+    settings: question,
+    detail: "does not specify an answer",
+  });
+  triggers("debconf", "invalid-boolean", {
+    settings: `${question}; type = "boolean"; value = "yes"`,
+    detail: 'must be "true" or "false"',
+  });
+  triggers("debconf", "debconf-password-required", {
+    setUp: "echo shop shop/secret password hush | debconf-set-selections",
+    settings: 'question = "shop/secret"; value = "a"',
+    detail: "has the type password",
+  });
+  triggers("debconf", "debconf-password-unexpected", {
+    settings: `${question}; password = "some-word"`,
+    detail: "does not have the type password",
+  });
+  triggers("debconf", "unknown-debconf-question", {
+    settings: 'question = "debconf/priorty"; value = "low"',
+    detail: 'Did you mean "debconf/priority"',
+  });
+  triggers("debconf", "unknown-debconf-choice", {
+    settings: `${question}; value = "critcal"`,
+    detail: 'Did you mean "critical"',
+  });
+
+  triggers("divert", "diversion-to-same-path", {
+    settings: 'path = "/etc/issue"; to = "/etc/issue"',
+    detail: "cannot be diverted to itself",
+  });
+  triggers("divert", "dpkg-not-found", {
+    ...without("dpkg-divert"),
+    settings: 'path = "/etc/issue"',
+    detail: "does not have dpkg",
+  });
+  triggers("divert", "file-diverted-by-package", {
+    setUp: "dpkg-divert --package shop --no-rename --add /opt/page",
+    settings: 'path = "/opt/page"',
+    detail: "The package shop already diverts /opt/page",
+  });
+
+  triggers("package", "missing-argument", {
+    settings: 'state = "present"',
+    detail: "does not specify a package",
+  });
+  triggers("package", "version-requires-single-package", {
+    settings: 'names = ["jq", "tree"]; version = "1.0"',
+    detail: "cannot be combined with names",
+  });
+  triggers("package", "hold-on-absent-package", {
+    settings: 'name = "jq"; state = "absent"; hold = true',
+    detail: "cannot be held",
+  });
+  triggers("package", "version-on-absent-package", {
+    settings: 'name = "jq"; state = "absent"; version = "1.0"',
+    detail: "cannot have a version",
+  });
+  triggers("package", "unknown-package", {
+    settings: 'name = "conn3x-dmeo"',
+    detail: 'Did you mean "conn3x-demo"',
+  });
+  triggers("package", "package-management-unavailable", {
+    settings: 'name = "tree"',
+    phase: "apply",
+    beforeApply: withoutApt.setUp,
+    detail: "no supported package manager was found",
+    cleanUp: withoutApt.cleanUp,
+  });
+
+  const repository = 'name = "vendor"; url = "https://example.com/packages"';
+  triggers("repository", "unverified-repository-key", {
+    settings: `${repository}; key_url = "http://example.com/key"`,
+    detail: "does not use TLS",
+  });
+  triggers("repository", "checksum-requires-url", {
+    settings: `${repository}; key_checksum = "sha256:${"0".repeat(64)}"`,
+    detail: "can only be used together with key_url",
+  });
+  triggers("repository", "flat-repository-with-components", {
+    settings: `${repository}; suites = ["./"]; components = ["main"]`,
+    detail: "has no components",
+  });
+  triggers("repository", "missing-argument", {
+    settings: repository,
+    detail: "The host uses apt, which requires",
+  });
+  triggers("repository", "comma-in-repository-url", {
+    isExhaustive: true,
+    setUp: `${unpackScript("zypper")}; ${withoutApt.setUp}`,
+    settings: 'name = "vendor"; url = "https://example.com/a,b"',
+    detail: "treats commas as URL separators",
+    cleanUp: `${withoutApt.cleanUp}; rm /usr/bin/zypper`,
+  });
+  // Debian does not package apk. The plan only detects the program and does not run it.
+  triggers("repository", "unsupported-apk-setting", {
+    setUp: `${withoutApt.setUp}; ln -s false /usr/bin/apk`,
+    settings: `${repository}; trusted = true`,
+    detail: "cannot disable signature verification",
+    cleanUp: `${withoutApt.cleanUp}; rm /usr/bin/apk`,
+  });
+
+  describe("with packages that depend on each other", { tags: ["exhaustive"] }, () => {
+    beforeAll(() => lab.hosts[0].must(testRepositoryScript));
+    const withHeldLibrary = { setUp: "apt-mark hold x-lib", cleanUp: "apt-mark unhold x-lib" };
+
+    triggers("package", "package-held", {
+      ...withHeldLibrary,
+      settings: 'name = "x-lib"; version = "2.0"',
+      detail: "x-lib has a hold that Conn3x did not set",
+    });
+    triggers("package", "package-held", {
+      when: "the package is held after the plan",
+      settings: 'name = "x-lib"; version = "2.0"',
+      phase: "apply",
+      beforeApply: withHeldLibrary.setUp,
+      detail: "x-lib has a hold that Conn3x did not set",
+      cleanUp: withHeldLibrary.cleanUp,
+    });
+    // With its default configuration, apt fails the simulation instead of changing another held package.
+    triggers("package", "held-package-change", {
+      setUp: "apt-mark hold x-lib x-use1; echo 'APT::Ignore-Hold true;' >/etc/apt/apt.conf.d/holds",
+      settings: 'name = "x-lib"; state = "absent"; hold = false; allow_removal = ["x-use*"]',
+      detail: "would also have to change x-use1",
+      cleanUp: "apt-mark unhold x-lib x-use1; rm /etc/apt/apt.conf.d/holds",
+    });
+    triggers("package", "unrequested-package-removal", {
+      settings: 'name = "x-rival"',
+      detail: "would also remove x-use1",
+    });
+    triggers("package", "package-simulation-failed", {
+      setUp: "apt-get -qy remove x-use1",
+      settings: 'names = ["x-rival", "x-use1"]',
+      detail: "Conflicts: x-use1",
+      cleanUp: "apt-get -qy install x-use1",
+    });
+    triggers("package", "unfinished-package-installation", {
+      setUp: "dpkg --unpack /srv/x-apt/x-extra_1.0_all.deb",
+      settings: 'name = "tree"',
+      detail: "did not finish",
+      cleanUp: "dpkg --purge x-extra",
+    });
+  });
+});
