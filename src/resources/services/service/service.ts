@@ -11,8 +11,6 @@ import {
   at,
   defineStep,
   errorDiagnostic,
-  type FollowUpHooks,
-  isPlanRead,
   nameImport,
   type PartialValues,
   type Problems,
@@ -20,44 +18,12 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { errorDetails } from "./error-details.ts";
 import { isAlias, observeService, serviceFacts } from "./facts.ts";
-import type { ServiceFacts } from "./init-system.ts";
-import { initSystems } from "./init-systems.ts";
 import { findServiceLockout } from "./lockout.ts";
 import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 import { explainStoppedService, isDown } from "./start-failure-reason.ts";
-
-/**
- * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
- * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before a unit is disabled through an
- * alias, it checks whether that deletes the alias.
- */
-const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
-  buildProbe({ facts, settings, purpose }) {
-    const { init, enabled, canEnable, fileState } = facts;
-    const system = initSystems.find(({ name }) => name === init);
-    if (purpose === "verify" && isDown(facts, settings)) {
-      const script = system?.queryLastRun?.(settings.name);
-      return script && { type: "script", script, hidesResponse: true };
-    }
-    if (!isPlanRead(purpose) && purpose !== "act") return undefined;
-    if (settings.enabled === false && enabled && isAlias(settings.name, facts)) {
-      const script = system?.queryAlias?.(settings.name);
-      return script && { type: "script", script };
-    }
-    if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
-    const script = system?.queryAlso?.(settings.name);
-    return script === undefined ? undefined : { type: "script", script };
-  },
-  parse({ response, facts }) {
-    const text = response.stdout.toString("utf8");
-    // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
-    if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
-    if (text.startsWith("alias\n")) return { ...facts, losesAlias: true };
-    return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
-  },
-};
 
 /** Returns the settings for planning a removal. They include an internal flag for {@link checkService}. */
 function settingsForRemoval(): PartialValues<ServiceSettings> {

@@ -30,6 +30,7 @@ import {
   warningAt,
   wholeFile,
 } from "../../framework/index.ts";
+import { errorDetails } from "../service/error-details.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findServiceLockout } from "../service/lockout.ts";
@@ -85,6 +86,17 @@ handler "restart" {
   },
   read: {
     query: unitFacts((settings: Planned<UnitSettings>) => [settings.name, fileName(settings)]),
+    // Only a drop-in can address a unit through an alias, or leave it without an [Install] section.
+    followUp: {
+      buildProbe: ({ facts: { unit }, settings, purpose }) =>
+        unit === undefined || settings.drop_in === null || purpose === "verify"
+          ? undefined
+          : errorDetails.buildProbe({ facts: unit, settings, purpose }),
+      parse: ({ response, facts }) => ({
+        ...facts,
+        unit: errorDetails.parse({ response, facts: facts.unit! }),
+      }),
+    },
     exists: ({ facts }) => facts.files[0]?.content !== undefined,
     values({
       settings,

@@ -1,0 +1,57 @@
+/** @module Reads the properties of a service that only its error messages need. */
+
+import {
+  type CommandResponse,
+  isPlanRead,
+  type Planned,
+  type Probe,
+  type ReadPurpose,
+} from "../../framework/index.ts";
+import { isAlias } from "./facts.ts";
+import type { ServiceFacts } from "./init-system.ts";
+import { initSystems } from "./init-systems.ts";
+import type { ServiceSettings } from "./schema.ts";
+import { isDown } from "./start-failure-reason.ts";
+
+interface ErrorDetailsRequest {
+  readonly facts: ServiceFacts;
+  readonly settings: Pick<Planned<ServiceSettings>, "name" | "running" | "enabled">;
+  readonly purpose: ReadPurpose;
+}
+
+/**
+ * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
+ * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before a unit is disabled through an
+ * alias, it checks whether that deletes the alias.
+ */
+export const errorDetails = {
+  buildProbe({ facts, settings, purpose }: ErrorDetailsRequest): Probe | undefined {
+    const { init, enabled, canEnable, fileState } = facts;
+    const system = initSystems.find(({ name }) => name === init);
+    if (purpose === "verify" && isDown(facts, settings)) {
+      const script = system?.queryLastRun?.(settings.name);
+      return script && { type: "script", script, hidesResponse: true };
+    }
+    if (!isPlanRead(purpose) && purpose !== "act") return undefined;
+    if (settings.enabled === false && enabled && isAlias(settings.name, facts)) {
+      const script = system?.queryAlias?.(settings.name);
+      return script && { type: "script", script };
+    }
+    if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
+    const script = system?.queryAlso?.(settings.name);
+    return script === undefined ? undefined : { type: "script", script };
+  },
+  parse({
+    response,
+    facts,
+  }: {
+    readonly response: CommandResponse;
+    readonly facts: ServiceFacts;
+  }): ServiceFacts {
+    const text = response.stdout.toString("utf8");
+    // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
+    if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
+    if (text.startsWith("alias\n")) return { ...facts, losesAlias: true };
+    return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
+  },
+};
