@@ -63,6 +63,7 @@ export const fragmentsQuery = defineTextQuery<
     definiteValue(settings.pattern) ?? "*",
   ],
   files: ([file]) => [file],
+  isNamedByFile: true,
   extraQuery: {
     buildScript: (subjects) =>
       lines([

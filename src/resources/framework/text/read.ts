@@ -72,6 +72,8 @@ export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
     /** Returns one result for each requested object, or throws a `ResponseError` if the output is malformed. */
     readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly A[];
   };
+  /** Whether error messages start with the path of the object's only file, so that the reason must not repeat it. */
+  readonly isNamedByFile?: boolean;
   /** Returns a hint to append to the error message if a file is unreadable. Omit the final period. */
   readonly advice?: (subject: S) => string;
   /**
@@ -154,7 +156,8 @@ function combineResults<F, S extends Plain, A>(
   const files: TextFile[] = [];
   for (const [i, one] of found.entries()) {
     if (one.state === "unreadable") {
-      const why = `depends on ${getSubjectPath(query.files(subject)[i]!)}, which ${one.why}`;
+      const path = getSubjectPath(query.files(subject)[i]!);
+      const why = query.isNamedByFile ? one.why : `depends on ${path}, which ${one.why}`;
       return unreadable(query.advice ? `${why}. ${query.advice(subject)}` : why, one.cause);
     }
     files.push(one.state === "present" ? one.facts : { content: undefined });
