@@ -47,7 +47,7 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
     return { entries };
   } catch (error) {
     return {
-      problem: `${(error as NodeJS.ErrnoException).path ?? root} on the controller: ${systemErrorText(error)}`,
+      problem: `Could not read ${(error as NodeJS.ErrnoException).path ?? root} on the controller: ${systemErrorText(error)}`,
     };
   }
 }

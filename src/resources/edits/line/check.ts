@@ -90,7 +90,7 @@ function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] 
     "line",
     "unknown-capture-group",
     "Unknown capture group",
-    `The setting "line" refers to ${unknown}, but "regexp" does not define that capture group.`,
+    `The setting "line" refers to ${unknown}, but "regexp" does not define that capture group. Add the group to "regexp", or correct the reference.`,
   ).map((found) => ({
     ...found,
     withoutValues: 'The setting "line" refers to a capture group that "regexp" does not define.',

@@ -93,7 +93,9 @@ export const absentKind = defineStep({
     onFailure: reportReadFailure("path"),
   },
   preconditions: ({ planned, facts }) =>
-    willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse ? [notEmptyError] : [],
+    willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse
+      ? [notEmptyError(planned.path)]
+      : [],
   plan: {
     modify({ diff }) {
       if (!diff.isIgnored("path") || diff.hasChange("path")) diff.setNew("exists", false);
@@ -121,12 +123,13 @@ const willBeDeleted = (
   entry: ExistingFileOrNull,
 ): entry is LinkFacts => entry !== null && exists !== true;
 
-const notEmptyError = persistentErrorAt(
-  "path",
-  "directory-not-empty",
-  "Directory is not empty",
-  "The path is a directory that is not empty. To delete the directory and its contents, set recurse = true.",
-);
+const notEmptyError = (path: string) =>
+  persistentErrorAt(
+    "path",
+    "directory-not-empty",
+    "Directory is not empty",
+    `On the host, ${path} is a directory that is not empty. To delete the directory and its contents, set recurse = true.`,
+  );
 
 function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
   const path = definiteValue(config.path);

@@ -410,7 +410,7 @@ export function checkPresence<C extends Pick<CommonFilePartSettings, "state">>(
   names: readonly (keyof C & string)[],
 ): readonly Diagnostic[] {
   if (config.state !== "present" || names.some((name) => config[name] !== null)) return [];
-  const detail = `Set ${names.join(" or ")}, or set state = "absent" to remove the entry from the file.`;
+  const detail = `Set ${names.map((name) => `"${name}"`).join(" or ")}, or set state = "absent" to remove the entry from the file.`;
   return [errorDiagnostic("missing-argument", `Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
 }
 

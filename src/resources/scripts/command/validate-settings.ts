@@ -62,6 +62,6 @@ const carriageReturnWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "carriage-returns-in-script",
     "Script has Windows line endings",
-    `${name} has CRLF line endings, and the shell treats the CR as part of the last word on each line. Save the file with LF line endings.`,
+    `The setting "${name}" has CRLF line endings, and the shell treats the CR as part of the last word on each line. Save the file with LF line endings.`,
     { attribute: at(name) },
   );

@@ -149,6 +149,6 @@ export function checkComparison<N extends string>(
   const wanted = config[setting];
   if (typeof compare !== "string" || typeof wanted !== "string" || tryParseJson(wanted) !== undefined)
     return [];
-  const detail = `${setting} is compared as JSON, but it is not valid JSON. Build it with jsonencode(), or set compare = "text".`;
+  const detail = `The setting "${setting}" is compared as JSON, but it is not valid JSON. Build it with jsonencode(), or set compare = "text".`;
   return [errorAt(setting, "invalid-json", "Invalid JSON", detail)];
 }

@@ -57,7 +57,7 @@ function findPreconditionError(
       attribute: desired.running === true ? "running" : "enabled",
       code: "service-masked",
       summary: "Service is masked",
-      detail: `${name} is masked on the host, so it cannot be started or enabled. Set masked = false, or remove "running" and "enabled".`,
+      detail: `${name} is masked on the host, so it cannot be started or enabled. Set masked = false in a service step, or remove "running" and "enabled".`,
     };
   }
   const starts = desired.running === true && !facts.running;
