@@ -49,6 +49,38 @@ const splitSettings = (settings: string): string =>
 export const step = (name: string, kind: string, settings: string): string =>
   `step "${name}" {\n${kind} {\n${splitSettings(settings)}\n}\n}\n`;
 
+/** Converts `line` to `conn3x_line` and `data.file` to `data.conn3x_file`. */
+const toTypeName = (kind: string): string => kind.replace(/^(data\.)?/, "$1conn3x_");
+
+/** Renders the step under test. A kind such as `command_action` becomes a handler, with a step that notifies it. */
+function renderSubject(kind: string, settings: string): string {
+  if (!kind.endsWith("_action")) return step("subject", kind, settings);
+  const notifier = 'step "notifier" {\nnotify = [handler.subject]\ncommand {\nrun = "true"\n}\n}\n';
+  return notifier + step("subject", kind.replace(/_action$/, ""), settings).replace("step", "handler");
+}
+
+/** Renders a circuit with the step under test, or a data source if the kind has the form `data.NAME`. */
+function renderConfiguration(
+  lab: TestHosts,
+  kind: string,
+  given: DiagnosticCase,
+  settings: string | undefined,
+): string {
+  const host = lab.hosts[0]!;
+  const withSudo = renderHostBlocks(lab.lab, [host]);
+  const hosts =
+    given.login === undefined
+      ? withSudo
+      : withSudo.replace('"deploy"', `"${given.login}"`).replace(/become +=.*/, "");
+  if (kind.startsWith("data.")) {
+    const location = `address = "${host.address}"; port = ${host.port}; host_key = "${host.hostKey}"`;
+    const ssh = hosts.slice(hosts.indexOf("ssh {")).replace("{", `{; ${location}`);
+    return `data "conn3x_${kind.slice("data.".length)}" "subject" {\n${splitSettings(`${settings}; ${ssh}`)}}\n`;
+  }
+  const subject = settings === undefined ? "" : renderSubject(kind, settings);
+  return `circuit "test" {\n${hosts}${given.before ?? ""}\n${subject}${given.after ?? ""}\n}\n`;
+}
+
 const expectSuccess = ({ status, diagnostics }: JsonOutcome): void =>
   expect(status, JSON.stringify(diagnostics, ["code", "summary", "detail"], 2)).toBe(0);
 
@@ -65,18 +97,8 @@ async function runCase(lab: TestHosts, kind: string, given: DiagnosticCase): Pro
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), content);
   };
-  const writeCircuit = (settings: string | undefined) => {
-    const withSudo = renderHostBlocks(lab.lab, lab.hosts.slice(0, 1));
-    const hosts =
-      given.login === undefined
-        ? withSudo
-        : withSudo.replace('"deploy"', `"${given.login}"`).replace(/become +=.*/, "");
-    const subject = settings === undefined ? "" : step("subject", kind, settings);
-    write(
-      "main.circuit.hcl",
-      `circuit "test" {\n${hosts}${given.before ?? ""}\n${subject}${given.after ?? ""}\n}\n`,
-    );
-  };
+  const writeCircuit = (settings: string | undefined) =>
+    write("main.circuit.hcl", renderConfiguration(lab, kind, given, settings));
 
   for (const [path, content] of Object.entries(given.files ?? {})) write(path, content);
   await runScript(given.setUp);
@@ -105,8 +127,10 @@ export function defineDiagnosticCases(lab: TestHosts) {
         typeof given.detail === "string"
           ? expect.stringContaining(given.detail)
           : expect.stringMatching(given.detail);
-      expect(diagnostics, JSON.stringify(diagnostics, ["code", "detail"], 2)).toContainEqual(
-        expect.objectContaining({ code, detail }),
+      // Another step of the circuit could report the same code.
+      const address = expect.stringContaining(`${toTypeName(kind)}.`);
+      expect(diagnostics, JSON.stringify(diagnostics, ["code", "address", "detail"], 2)).toContainEqual(
+        expect.objectContaining({ code, address, detail }),
       );
     });
   };

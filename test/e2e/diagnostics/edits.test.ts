@@ -31,4 +31,95 @@ describeLab("diagnostic codes of file edits", () => {
     settings: 'path = "/srv/replaced"; regexp = "^k="; line = "k=2"',
     detail: '"k=1"',
   });
+
+  triggers("line", "regexp-does-not-match-line", {
+    settings: 'path = "/srv/a"; create = true; regexp = "^a"; line = "b"',
+    detail: "the old line will remain",
+  });
+  triggers("line", "regexp-matches-every-line", {
+    settings: 'path = "/srv/a"; regexp = ".*"; state = "absent"',
+    detail: "would remove every line",
+  });
+  triggers("line", "backreferences-without-groups", {
+    settings: 'path = "/srv/a"; line = "b"; backrefs = true',
+    detail: '"backrefs" requires "regexp"',
+  });
+  triggers("line", "unknown-capture-group", {
+    settings: String.raw`path = "/srv/a"; regexp = "^(a)"; line = "\\2"; backrefs = true`,
+    detail: "does not define that capture group",
+  });
+  triggers("line", "line-too-long", {
+    settings: `path = "/etc/login.defs"; line = "${"x".repeat(901)}"`,
+    detail: "at most 900 bytes",
+  });
+  triggers("line", "insertion-anchor-not-found", {
+    setUp: "echo a >/srv/anchor",
+    settings: 'path = "/srv/anchor"; line = "b"; insert_after = "^z"',
+    detail: "The new line will be added at the end",
+  });
+
+  triggers("block", "missing-argument", { settings: 'path = "/srv/a"; name = "b"', detail: 'Set "content"' });
+  triggers("block", "block-contains-marker", {
+    settings: 'path = "/srv/a"; name = "b"; marker = "# {mark} {name}"; content = "# END b"',
+    detail: "includes a marker line",
+  });
+  triggers("block", "insertion-anchor-not-found", {
+    setUp: "echo a >/srv/block-anchor",
+    settings: 'path = "/srv/block-anchor"; name = "b"; content = "c"; insert_before = "^z"',
+    detail: "The new block will be added at the end",
+  });
+
+  triggers("hosts_entry", "missing-argument", { settings: 'name = "db"', detail: 'Set "addresses"' });
+  triggers("hosts_entry", "invalid-localhost-address", {
+    settings: 'name = "localhost"; addresses = ["192.0.2.1"]',
+    detail: "refers to localhost",
+  });
+
+  triggers("ini", "value-ends-with-backslash", {
+    settings: String.raw`path = "/etc/systemd/a.conf"; key = "k"; value = "v\\"`,
+    detail: "line continuation",
+  });
+
+  triggers("ini", "missing-argument", { settings: 'path = "/srv/a"; key = "k"', detail: 'Set "value"' });
+  triggers("ini", "line-too-long", {
+    settings: `path = "/etc/login.defs"; key = "k"; value = "${"x".repeat(901)}"`,
+    detail: "at most 900 bytes",
+  });
+
+  const withoutValue = { settings: 'path = "/srv/a"; key = ["k"]', detail: 'Set "value"' };
+  triggers("json_value", "missing-argument", withoutValue);
+  triggers("yaml_value", "missing-argument", withoutValue);
+  triggers("toml_value", "missing-argument", withoutValue);
+
+  triggers("limits", "missing-argument", {
+    settings: 'name = "a"; domain = "plain"',
+    detail: 'Set "soft", "hard" or both',
+  });
+  triggers("limits", "soft-limit-exceeds-hard-limit", {
+    settings: 'name = "a"; domain = "plain"; soft = { nofile = 2048 }; hard = { nofile = 1024 }',
+    detail: "The soft limit for nofile",
+  });
+  triggers("limits", "open-files-limit-too-high", {
+    settings: 'name = "a"; domain = "plain"; hard = { nofile = 2147483647 }',
+    detail: "fs.nr_open",
+  });
+  triggers("limits", "login-access-removed", {
+    settings: 'name = "a"; domain = "deploy"; hard = { maxlogins = 0 }',
+    detail: "deploy",
+  });
+
+  triggers("replace", "unknown-capture-group", {
+    settings: String.raw`path = "/srv/a"; regexp = "(a)"; replacement = "\\2"`,
+    detail: "capture group 2",
+  });
+  triggers("replace", "line-replaced", {
+    setUp: "echo k=1 >/srv/substituted",
+    settings: 'path = "/srv/substituted"; regexp = "1"; replacement = "2"',
+    detail: '"k=1"',
+  });
+  triggers("replace", "no-match-to-replace", {
+    setUp: "echo a >/srv/unmatched",
+    settings: 'path = "/srv/unmatched"; regexp = "x"; replacement = "y"',
+    detail: "contains neither a match",
+  });
 });
