@@ -6,6 +6,16 @@ import type { KindContract } from "../kind-contract.ts";
  */
 const venv = (root: string) => ({ path: `${root}/venv`, python: "python-without-pip" });
 
+/** Installs a Python whose new environments contain a start-up hook that makes `ensurepip` exit at once. */
+const installPythonWithoutPip = `cd /usr/local/bin; cat >python-without-pip <<'END'
+python3 "$@" || exit
+for environment; do :; done
+for packages in "$environment"/lib/*/site-packages; do
+  [ ! -d "$packages" ] || echo 'import os, sys; "ensurepip" in sys.orig_argv and os._exit(0)' >"$packages/without-pip.pth"
+done
+END
+chmod +x python-without-pip`;
+
 export const contract: KindContract = {
   type: "conn3x_python_environment",
   labTest: "software/python.test.ts",
@@ -28,8 +38,7 @@ export const contract: KindContract = {
     "only the installer can determine whether the installed packages satisfy the settings",
   labLife: [
     {
-      prepare: () =>
-        `cd /usr/local/bin; echo 'exec python3 "$@" --without-pip' >python-without-pip; chmod +x python-without-pip`,
+      prepare: () => installPythonWithoutPip,
       settings: venv,
       known: "path",
       edited: (root) => ({ ...venv(root), system_site_packages: true }),
