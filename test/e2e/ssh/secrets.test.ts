@@ -90,7 +90,9 @@ describeLab("secrets", () => {
       { ...byKey, ...root, transport: "openssh" },
       { password: secrets.becomePassword, ...root, transport: "openssh" },
       { password: secrets.becomePassword, ...root, commandTimeout: 30 },
-      // Each of the remaining logins fails at a different stage.
+    ];
+    // Each of these logins fails at a different stage.
+    const failingLogins: Partial<SshLoginSettings>[] = [
       { ...byKey, becomePassword: secrets.password },
       { ...byKey, becomePassword: secrets.password, becomeMethod: "su" },
       { ...byKey, becomePassword: secrets.password, becomeMethod: "doas" },
@@ -100,7 +102,7 @@ describeLab("secrets", () => {
     ];
     const messages: string[] = [];
     let succeeded = 0;
-    for (const login of logins) {
+    const use = async (login: Partial<SshLoginSettings>): Promise<void> => {
       const pool = createSessionPool();
       try {
         const session = pool.session(resolveLogin({ ...base, ...login, address: host().address }));
@@ -123,7 +125,10 @@ describeLab("secrets", () => {
       } finally {
         await pool.close();
       }
-    }
+    };
+    for (const login of logins) await use(login);
+    // PAM delays each failure for seconds, during which the watchers occupy a core.
+    await Promise.all(failingLogins.map(use));
     await host().must("touch /root/stop; sleep 0.5; journalctl --sync; true");
 
     expect(succeeded).toBe(6);
