@@ -15,7 +15,7 @@ import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
-import { generateSecretCases, secret, secretNumber } from "./secret-cases.ts";
+import { generateSecretCases, type SecretCase, secret, secretNumber } from "./secret-cases.ts";
 
 const provider = createProvider({ sessions: createSessionPool() });
 
@@ -31,18 +31,34 @@ const renderAll = (problems: readonly Diagnostic[]): string =>
     .map((one) => renderDiagnostic(one, { colors, width: 200 }) + JSON.stringify(diagnosticJson(one)))
     .join("\n");
 
-test("errors in or near a secret never show the secret", () => {
+/** Asserts that no diagnostic shows the secret, and returns the number of cases that have diagnostics. */
+function expectNoSecret(cases: readonly SecretCase[]): number {
   const reported: string[] = [];
   let wrong = 0;
-  for (const { name, text } of generateSecretCases()) {
+  for (const { name, text } of cases) {
     const problems = renderAll(validate(text));
     if (problems !== "") wrong++;
     if (problems.includes(secret) || problems.includes(secretNumber)) reported.push(`${name}\n${problems}`);
   }
   expect(reported).toEqual([]);
-  // Make sure that the configurations actually produce diagnostics.
-  expect(wrong).toBeGreaterThan(2500);
-}, 240_000);
+  return wrong;
+}
+
+// The counts make sure that the configurations actually produce diagnostics.
+test("errors in or near a secret never show the secret", { timeout: 240_000 }, () => {
+  // Each setting that is not sensitive has seven consecutive cases, so the sample keeps at least one of them.
+  const sample = [...generateSecretCases()].filter(
+    ({ isOrdinarySetting }, i) => !isOrdinarySetting || i % 6 === 0,
+  );
+  expect(expectNoSecret(sample)).toBeGreaterThan(1000);
+});
+
+test("errors never show a secret of any type in any setting", {
+  tags: ["exhaustive"],
+  timeout: 240_000,
+}, () => {
+  expect(expectNoSecret([...generateSecretCases()])).toBeGreaterThan(2500);
+});
 
 test("shows source code that is not secret", () => {
   const text =

@@ -12,6 +12,8 @@ export const secretNumber = "70123";
 export interface SecretCase {
   readonly name: string;
   readonly text: string;
+  /** Whether the secret is in a kind's setting that is not sensitive. Most cases are. */
+  readonly isOrdinarySetting?: boolean;
 }
 
 /** Sensitive expressions of every type that evaluate successfully. */
@@ -111,7 +113,11 @@ function* generateKindCases(kind: Kind): Generator<SecretCase> {
         : configuration({ step: body });
     for (const value of [...values, ...(attribute.sensitive ? literals : [])]) {
       const what = `${kind.role} ${kind.name}: ${name} = ${value}`;
-      yield { name: what, text: member(`${kind.name} {\n${others.join("")}${name} = ${value}\n}`) };
+      yield {
+        name: what,
+        text: member(`${kind.name} {\n${others.join("")}${name} = ${value}\n}`),
+        isOrdinarySetting: !attribute.sensitive,
+      };
     }
     for (const value of attribute.sensitive ? literals : []) {
       const line = `${kind.name} { ${name} = ${value} }`;

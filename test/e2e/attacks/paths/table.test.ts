@@ -50,6 +50,14 @@ const attacks = [
   squattedName,
 ];
 const cells = createAttackCases(attacks, victims, ["root", "sudo"]);
+/** About a quarter of the cases, including the first one of every attack, victim and login. */
+const sample = cells.filter(
+  (cell) =>
+    (attacks.indexOf(cell.attack) + victims.indexOf(cell.victim)) % 4 === 0 ||
+    (["attack", "victim", "login"] as const).some(
+      (part) => cell === cells.find((other) => other[part] === cell[part]),
+    ),
+);
 const importable = cells.filter(
   ({ victim, attack }) =>
     victim.isImportable &&
@@ -65,10 +73,10 @@ describeLab("attacks by an unprivileged user", () => {
     for (const directory of directories) rmSync(directory, { recursive: true, force: true });
   });
 
-  const newDirectory = () => {
+  const newDirectory = (cases = cells) => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-attacks-"));
     directories.push(directory);
-    writeFileSync(join(directory, "main.tf"), renderConfiguration(lab.lab, lab.hosts[0], cells));
+    writeFileSync(join(directory, "main.tf"), renderConfiguration(lab.lab, lab.hosts[0], cases));
     return directory;
   };
   const readStateFile = (directory: string, name = "terraform.tfstate") => {
@@ -89,29 +97,37 @@ describeLab("attacks by an unprivileged user", () => {
   };
 
   /** Runs a command with all attacks in place and returns the attacks that succeeded. */
-  const runUnderAttack = async (directory: string, name: string, ...args: readonly string[]) => {
+  const runUnderAttack = async (
+    cases: readonly AttackCase[],
+    directory: string,
+    name: string,
+    ...args: readonly string[]
+  ) => {
     const [host] = lab.hosts;
-    await restoreProtectedFiles(host, cells);
-    await runAttacks(host, cells);
+    await restoreProtectedFiles(host, cases);
+    await runAttacks(host, cases);
     const before: FileSnapshot = await snapshotProtectedFiles(host);
     const { output, status } = await program.run(directory, args);
     expect(status, output).toBeLessThan(3);
     return reportBreaches(
       name,
-      await findBreachesOnHost(host, cells, before),
-      findLeakedSecrets(cells, output, readStateFile(directory)),
+      await findBreachesOnHost(host, cases, before),
+      findLeakedSecrets(cases, output, readStateFile(directory)),
     );
   };
 
-  test(`fail on ${cells.length} objects that do not exist yet`, { timeout: 600_000 }, async () => {
-    await resetDirectories(lab.hosts[0], cells);
-    const directory = newDirectory();
-    const planned = await runUnderAttack(directory, "first plan", "plan");
-    expect([
-      ...planned,
-      ...(await runUnderAttack(directory, "first apply", "apply", "-auto-approve")),
-    ]).toEqual([]);
-  });
+  for (const cases of [sample, cells]) {
+    const options = { tags: cases === sample ? [] : ["exhaustive"], timeout: 600_000 };
+    test(`fail on ${cases.length} objects that do not exist yet`, options, async () => {
+      await resetDirectories(lab.hosts[0], cases);
+      const directory = newDirectory(cases);
+      const planned = await runUnderAttack(cases, directory, "first plan", "plan");
+      expect([
+        ...planned,
+        ...(await runUnderAttack(cases, directory, "first apply", "apply", "-auto-approve")),
+      ]).toEqual([]);
+    });
+  }
 
   test(`fail on ${cells.length} objects that already exist`, {
     tags: ["exhaustive"],
@@ -130,7 +146,7 @@ describeLab("attacks by an unprivileged user", () => {
       ["apply", "-auto-approve"],
       ["destroy", "-auto-approve"],
     ])
-      won[command[0]!] = await runUnderAttack(directory, command[0]!, ...command);
+      won[command[0]!] = await runUnderAttack(cells, directory, command[0]!, ...command);
     expect(won).toEqual({ plan: [], drift: [], refresh: [], apply: [], destroy: [] });
   });
 
