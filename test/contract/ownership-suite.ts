@@ -15,8 +15,14 @@ import type { OwnershipCase } from "./kind-contract.ts";
 /**
  * Defines the ownership tests for the given cases.
  * @param stage returns the host, and is only called inside tests
+ * @param repeatTags the Vitest tags of the tests whose code another test covers: the `warn` mode, which the core
+ * implements for all kinds, and the cases that set `ignoreOnly`
  */
-export function ownershipSuite(stage: () => ContractHost, cases: readonly OwnershipCase[]): void {
+export function ownershipSuite(
+  stage: () => ContractHost,
+  cases: readonly OwnershipCase[],
+  repeatTags: string[] = [],
+): void {
   let provider: Provider;
   beforeAll(() => {
     provider = createProvider({ sessions: createSessionPool() });
@@ -25,11 +31,10 @@ export function ownershipSuite(stage: () => ContractHost, cases: readonly Owners
 
   describe.each(cases.map((row) => [`${row.type}: ${row.setting}`, row] as const))("%s", (_, row) => {
     const { type, setting } = row;
-    const modes: [string, PlainObject][] = [
-      ["ignore", { ignore: [setting] }],
-      ["warn", { mode: "warn" }],
-    ];
-    test.each(row.ignoreOnly ? modes.slice(0, 1) : modes)("%s", async (mode, drift) => {
+    test("ignore", { tags: row.ignoreOnly ? repeatTags : [] }, () => check("ignore", { ignore: [setting] }));
+    if (!row.ignoreOnly) test("warn", { tags: repeatTags }, () => check("warn", { mode: "warn" }));
+
+    async function check(mode: "ignore" | "warn", drift: PlainObject): Promise<void> {
       const root = await stage().makeRoot();
       const driver = createDriver(provider, type);
       const shell = async (script: string) => expect(await stage().shell(script), script).toBe(0);
@@ -63,6 +68,6 @@ export function ownershipSuite(stage: () => ContractHost, cases: readonly Owners
       expect((await driver.plan(after, edited)).decision.action).toBe("none");
       expect((await warnings(after, edited)) > 0).toBe(mode === "warn");
       await driver.apply(after, undefined);
-    });
+    }
   });
 }

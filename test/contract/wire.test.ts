@@ -5,6 +5,7 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { lifecycleCases } from "./kinds.ts";
+import { allRepeated } from "./suites/repeat-tags.ts";
 import { openWireProvider } from "./wire-provider.ts";
 
 // Each kind starts its own provider process, which takes time.
@@ -16,6 +17,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(bundled.directory, { recursive: true, force: true }));
 
-defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifecycleCases, () =>
-  openWireProvider(bundled.program),
-);
+defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifecycleCases, {
+  open: () => openWireProvider(bundled.program),
+  // Every case also runs in-process. The protocol is the same for all kinds, so three of them run all tests here.
+  getTags: ({ type }) => (/^conn3x_(file|line|command)$/.test(type) ? { kind: [], core: [] } : allRepeated),
+});

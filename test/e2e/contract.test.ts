@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe } from "vitest";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { labCases } from "../contract/kinds.ts";
+import { allRepeated } from "../contract/suites/repeat-tags.ts";
 import { openWireProvider } from "../contract/wire-provider.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { labContractSuite } from "./lab-contract.ts";
@@ -16,5 +17,8 @@ describeLab("kinds", () => {
   // processes.
   const overWire = labCases.filter(({ type }) => /^conn3x_(reboot|package|service)$/.test(type));
   describe("over the plugin protocol", () =>
-    defineContractTests(stage, overWire, () => openWireProvider(program)));
+    defineContractTests(stage, overWire, {
+      open: () => openWireProvider(program),
+      getTags: () => allRepeated,
+    }));
 });

@@ -8,6 +8,7 @@ import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
+import { allRepeated, onlyCoreRepeated } from "../contract/suites/repeat-tags.ts";
 import type { TestHosts } from "../support/lab/host.ts";
 
 /**
@@ -39,18 +40,22 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
       },
     };
   };
-  const runsHere = ({ type }: { readonly type: string }): boolean =>
+  const belongsHere = ({ type }: { readonly type: string }): boolean =>
     (contracts.get(type)!.labTest ?? "contract.test.ts") === relative(import.meta.dirname, file);
   const lives = [
     ...lifecycleCases.filter(({ type }) => contracts.get(type)!.labLife === undefined),
     ...labCases,
   ];
   describe("contract", () => {
-    fullSuite(stage, lives.filter(runsHere), ["exhaustive"]);
-    adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
+    fullSuite(stage, lives.filter(belongsHere), ["exhaustive"], {
+      // The general cases also run on the demo host.
+      getTags: (row) => (labCases.includes(row) ? onlyCoreRepeated : allRepeated),
+    });
+    adoptionSuite(stage, lives.filter(belongsHere), ["exhaustive"]);
     ownershipSuite(
       stage,
-      ownershipCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),
+      ownershipCases.filter((row) => belongsHere(row) && (row.lab === true || row.needsRoot === true)),
+      ["exhaustive"],
     );
   });
   return stage;

@@ -33,5 +33,7 @@ export function defineLifecycleTests(
   customKinds: readonly Kind[],
 ): void {
   for (const kind of customKinds) addKind(kind);
-  suite(getHost, cases, () => toContractProvider(createProvider({ sessions: createSessionPool() })));
+  suite(getHost, cases, {
+    open: () => toContractProvider(createProvider({ sessions: createSessionPool() })),
+  });
 }

@@ -6,7 +6,13 @@ import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type ProviderUnderTest, type StoredInstance, toContractProvider } from "./engine-simulator.ts";
-import { type ContractHost, type ContractTestFixture, createFixture, getAttribute } from "./fixture.ts";
+import {
+  type ContractHost,
+  type ContractTestFixture,
+  type ContractTestTags,
+  createFixture,
+  getAttribute,
+} from "./fixture.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
   defineConfigurationTests,
@@ -18,19 +24,26 @@ import {
 const openInProcess = (): ProviderUnderTest =>
   toContractProvider(createProvider({ sessions: createSessionPool() }));
 
+/** The optional parameters of {@link defineContractTests}. */
+export interface ContractTestOptions {
+  /** Creates the provider, which defaults to an in-process provider. */
+  readonly open?: () => ProviderUnderTest | Promise<ProviderUnderTest>;
+  /** Defines additional tests for a case, which run while its object exists on the host. */
+  readonly defineExtraTests?: (fixture: ContractTestFixture) => void;
+  /** Returns the tags of a case's tests. By default, the tests have no tags. */
+  readonly getTags?: (row: LifecycleCase) => ContractTestTags;
+}
+
 /**
  * Defines the contract tests for each test case.
  *
  * @param getHost returns the test host, and is called only inside tests and hooks
  * @param cases the test cases to run
- * @param open creates the provider, which defaults to an in-process provider
- * @param defineExtraTests defines additional tests for a case, which run while its object exists on the host
  */
 export function defineContractTests(
   getHost: () => ContractHost,
   cases: readonly LifecycleCase[],
-  open: () => ProviderUnderTest | Promise<ProviderUnderTest> = openInProcess,
-  defineExtraTests?: (fixture: ContractTestFixture) => void,
+  { open = openInProcess, defineExtraTests, getTags }: ContractTestOptions = {},
 ): void {
   let provider: ProviderUnderTest;
   beforeAll(async () => {
@@ -41,7 +54,7 @@ export function defineContractTests(
   describe.each(cases.map((row) => [[row.type, row.title].join(" ").trim(), row] as const))(
     "%s",
     (_, row) => {
-      const fixture = createFixture(row, getHost, () => provider);
+      const fixture = createFixture(row, getHost, () => provider, getTags?.(row));
       defineFullLifecycleTest(fixture);
       defineExternalChangeTests(fixture);
       defineUnknownValueTests(fixture);
@@ -112,32 +125,41 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;
-  test.skipIf(drift === undefined)("clears the recorded drift after reverting it", async () => {
-    const initial = await created();
-    await stage().shell(drift!.script(root()));
-    const drifted = await driver().read(initial);
-    await driver().apply(initial, settings());
-    // The apply above started from a state with no recorded drift, but still repaired the object because an apply
-    // re-reads the host first. Now cause the drift again and repair it from the refreshed state.
-    await stage().shell(drift!.script(root()));
-    const again = await driver().read(drifted);
-    expectReason((await driver().plan(again, settings())).decision, "drift");
-    await driver().apply(again, settings());
-    const back = await driver().read(again);
-    expect((await driver().plan(back, settings())).decision.action).toBe("none");
-    expect(back.private).toEqual(initial.private);
-  });
+  test.skipIf(drift === undefined)(
+    "clears the recorded drift after reverting it",
+    { tags: fixture.tags.core },
+    async () => {
+      const initial = await created();
+      await stage().shell(drift!.script(root()));
+      const drifted = await driver().read(initial);
+      await driver().apply(initial, settings());
+      // The apply above started from a state with no recorded drift, but still repaired the object because an apply
+      // re-reads the host first. Now cause the drift again and repair it from the refreshed state.
+      await stage().shell(drift!.script(root()));
+      const again = await driver().read(drifted);
+      expectReason((await driver().plan(again, settings())).decision, "drift");
+      await driver().apply(again, settings());
+      const back = await driver().read(again);
+      expect((await driver().plan(back, settings())).decision.action).toBe("none");
+      expect(back.private).toEqual(initial.private);
+    },
+  );
 
-  test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
-    const initial = await created();
-    expect(await stage().shell(vanish!(root()))).toBe(0);
-    expect(isNull((await driver().read(initial)).state)).toBe(true);
-    await created();
-    expect(await isProven()).toBe(provable);
-  });
+  test.skipIf(vanish === undefined)(
+    "recreates an object that was deleted from the host",
+    { tags: fixture.tags.kind },
+    async () => {
+      const initial = await created();
+      expect(await stage().shell(vanish!(root()))).toBe(0);
+      expect(isNull((await driver().read(initial)).state)).toBe(true);
+      await created();
+      expect(await isProven()).toBe(provable);
+    },
+  );
 
   test.skipIf(row.staysWhenRemoved)(
     "keeps an adopted object when its step is removed, unless on_remove is delete",
+    { tags: fixture.tags.kind },
     async () => {
       const initial = await created();
       const adopted = await created();

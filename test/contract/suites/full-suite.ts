@@ -2,8 +2,8 @@
 import { afterAll, test } from "vitest";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
-import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
+import type { ContractHost, ContractTestFixture } from "../../../src/sdk/testing/fixture.ts";
+import { type ContractTestOptions, defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import { createCaseFixture } from "./case-fixture.ts";
 import { checkImport } from "./check-import.ts";
@@ -17,10 +17,11 @@ export function fullSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
   tags: string[] = [],
+  options: Pick<ContractTestOptions, "getTags"> = {},
 ): void {
   const sessions = createSessionPool();
   afterAll(() => sessions.close());
-  defineContractTests(stage, cases, undefined, ({ row, root }) => {
+  const defineExtraTests = ({ row, root }: ContractTestFixture): void => {
     const kind = kinds.get(row.type)!;
     const subject = () => createCaseFixture(stage(), sessions, row, root());
     if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type))
@@ -30,5 +31,6 @@ export function fullSuite(
     test("completes or undoes a run that was killed after any write", { tags, timeout: 300_000 }, () =>
       checkKills(subject()),
     );
-  });
+  };
+  defineContractTests(stage, cases, { ...options, defineExtraTests });
 }

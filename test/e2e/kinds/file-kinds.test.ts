@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect } from "vitest";
 import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifecycleCases } from "../../contract/kinds.ts";
+import { allRepeated } from "../../contract/suites/repeat-tags.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
@@ -19,5 +20,6 @@ describeLab("files with busybox", () => {
     defineContractTests(
       stage,
       lifecycleCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),
+      { getTags: () => allRepeated },
     ));
 });
