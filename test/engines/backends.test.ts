@@ -174,7 +174,9 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
   });
 
-  describe.each(withTitles(findEngines()))("shared with %s", (_, engine) => {
+  // The format of the state is the same in all backends.
+  const tags = type === "http" ? [] : ["exhaustive"];
+  describe.each(withTitles(findEngines()))("shared with %s", { tags }, (_, engine) => {
     /** Runs the engine directly, without Conn3x. */
     const runEngineDirectly = (...args: readonly string[]) =>
       program.spawn(engine.program, args, {

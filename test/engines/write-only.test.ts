@@ -128,31 +128,34 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     }
   });
 
-  test.each(["", "ephemeral = true"])("plans no changes after switching engines (%s)", async (variable) => {
-    site.write(circuit(site, variable));
-    const run = async (...args: string[]) => {
-      const { status, stdout, stderr } = await program.run(args, {
-        cwd: site.directory,
-        env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
-      });
-      expectNoTrace(args.join(" "), stdout + stderr);
-      expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
-      return { status, stdout };
-    };
-    const other = `-engine=${engine.program}`;
-    await run("apply", "-auto-approve");
-    expect(onHost()).toBe(secrets[0]);
-    expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
-    writeFileSync(site.path("srv/site/token"), "by hand");
-    const drift = await run("drift", other);
-    expect([drift.status, drift.stdout]).toEqual([
-      2,
-      expect.stringContaining("secret_content (sensitive) differs on the host"),
-    ]);
-    await run("apply", "-auto-approve", other);
-    expect(onHost()).toBe(secrets[0]);
-    expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
-    const edited = await run("plan", "-var", "secret=x", other);
-    expect(edited.stdout).toContain("its secret_content changed in the configuration");
-  });
+  for (const variable of ["", "ephemeral = true"])
+    test(`plans no changes after switching engines (${variable})`, {
+      tags: variable === "" ? ["exhaustive"] : [],
+    }, async () => {
+      site.write(circuit(site, variable));
+      const run = async (...args: string[]) => {
+        const { status, stdout, stderr } = await program.run(args, {
+          cwd: site.directory,
+          env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
+        });
+        expectNoTrace(args.join(" "), stdout + stderr);
+        expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
+        return { status, stdout };
+      };
+      const other = `-engine=${engine.program}`;
+      await run("apply", "-auto-approve");
+      expect(onHost()).toBe(secrets[0]);
+      expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
+      writeFileSync(site.path("srv/site/token"), "by hand");
+      const drift = await run("drift", other);
+      expect([drift.status, drift.stdout]).toEqual([
+        2,
+        expect.stringContaining("secret_content (sensitive) differs on the host"),
+      ]);
+      await run("apply", "-auto-approve", other);
+      expect(onHost()).toBe(secrets[0]);
+      expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
+      const edited = await run("plan", "-var", "secret=x", other);
+      expect(edited.stdout).toContain("its secret_content changed in the configuration");
+    });
 });

@@ -117,7 +117,11 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
         .join("\n"),
     );
 
-  test("cannot read or modify root's files through symbolic links, hard links or predictable names", async () => {
+  // The operations are the same for both logins, and `paths/table.test.ts` also attacks a login with sudo.
+  const tags = login === "sudo" ? ["exhaustive"] : [];
+  test("cannot read or modify root's files through symbolic links, hard links or predictable names", {
+    tags,
+  }, async () => {
     await createVictims(targets);
     await host().must(
       "su -s /bin/sh plain -c 'exec sh -s'",

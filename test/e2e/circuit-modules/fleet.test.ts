@@ -89,7 +89,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
   test.each([
     ["tutorials/fleet.md", [0, 0, 1, 0, 0]],
     ["guides/migrate-from-ansible.md", [0, 0, 0]],
-  ])("%s", async (page, expected) => {
+  ])("%s", { tags: ["exhaustive"] }, async (page, expected) => {
     const directory = createConfigDirectory(page.replace("/", "-"));
     const statuses: number[] = [];
     await followPage(page, {

@@ -36,7 +36,10 @@ describeLab("conn3x -engine", () => {
 `;
 
   describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
-    test("uses a host address from another resource in the same plan, and handles replacement of the machine", async () => {
+    // The example `new-hosts` also uses addresses from another resource.
+    test("uses a host address from another resource in the same plan, and handles replacement of the machine", {
+      tags: ["exhaustive"],
+    }, async () => {
       const [one, two] = lab.hosts;
       const text = (machine: LabHost) =>
         `
@@ -152,7 +155,8 @@ circuit "web" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    test("read-only commands find a state at a custom backend path", async () => {
+    // `commands.test.ts` also uses a custom backend path.
+    test("read-only commands find a state at a custom backend path", { tags: ["exhaustive"] }, async () => {
       const [one] = lab.hosts;
       write(
         "main.circuit.hcl",

@@ -82,7 +82,8 @@ const edited: CircuitParameters = {
 };
 
 for (const { name, version, program } of findEngines()) {
-  describeLab(`handlers under ${name} ${version}`, () => {
+  // The workflow in `tofu.test.ts` also runs handlers on the notifying hosts only.
+  describeLab(`handlers under ${name} ${version}`, { tags: ["exhaustive"] }, () => {
     const lab = labHosts(1);
 
     test("run once, and only on the hosts that notified them", async () => {

@@ -98,7 +98,10 @@ import {
   }
 
   for (const engine of engines)
-    test(`uses the login of the step (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`uses the login of the step (${nameOf(engine)})`, {
+      tags: engine === "" ? [] : ["exhaustive"],
+      timeout: 120_000,
+    }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
       const [web1] = lab.hosts;
       const address = 'conn3x_file.web__other["web1"]';
@@ -134,7 +137,10 @@ ${renderHostBlocks(lab.lab, lab.hosts)}
     });
 
   for (const engine of engines)
-    test(`imports objects with the import command (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`imports objects with the import command (${nameOf(engine)})`, {
+      tags: engine === "" ? [] : ["exhaustive"],
+      timeout: 120_000,
+    }, async () => {
       write("");
       const options = engine === "" ? [] : [`-engine=${engine}`];
       const id = `ssh://deploy@${lab.hosts[0].address}/srv/other`;

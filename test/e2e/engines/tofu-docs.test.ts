@@ -43,7 +43,11 @@ describeLab("docs/guides/opentofu.md", () => {
   test("contains shell blocks", () => expect(blocks.length).toBeGreaterThan(4));
 
   for (const engine of findEngines()) {
-    test(`works as written with ${engine.name} ${engine.version}`, { timeout: 180_000 }, async () => {
+    // `tofu.test.ts` covers the workflow that the guide describes.
+    test(`works as written with ${engine.name} ${engine.version}`, {
+      tags: ["exhaustive"],
+      timeout: 180_000,
+    }, async () => {
       const [host] = lab.hosts;
       const home = mkdtempSync(join(tmpdir(), "conn3x-docs-"));
       try {

@@ -42,7 +42,8 @@ describeLab("examples", { timeout: 600_000 }, () => {
     await expect(page(address)).rejects.toThrow();
   });
 
-  test("cluster drains one host at a time without dropping a request", async () => {
+  // `circuit-modules/fleet.test.ts` and `canary.test.ts` cover rollouts.
+  test("cluster drains one host at a time without dropping a request", { tags: ["exhaustive"] }, async () => {
     const balancer = lab.hosts[3]!;
     const project = example("cluster", { hosts: hosts(3), balancer: balancer.address });
     await project.apply();

@@ -146,7 +146,10 @@ for (const count of [1, 8] as const) {
       await rounds.expectNothing();
     });
 
-    test("destroy removes the objects that a killed first apply created", async () => {
+    // `killed-kinds.test.ts` also destroys the objects of a killed first apply.
+    test("destroy removes the objects that a killed first apply created", {
+      tags: ["exhaustive"],
+    }, async () => {
       rounds.next();
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
       await rounds.done("destroy", "-auto-approve");

@@ -79,9 +79,11 @@ ${host}
     expect(await tree()).toBe(kept);
   });
 
-  test.each(engines)(
-    "%s reports extra entries as drift, removes them and runs the handler once",
-    async (_, ...flags) => {
+  for (const [name, ...flags] of engines)
+    test(`${name} reports extra entries as drift, removes them and runs the handler once`, {
+      tags: flags.length === 0 ? [] : ["exhaustive"],
+      timeout: 240_000,
+    }, async () => {
       const host = lab.hosts[0]!;
       const notes = await host.must("wc -l </run/notes");
       await host.must("mkdir /etc/app.d/by-hand; touch /etc/app.d/by-hand/x; ln -s /etc /etc/app.d/etc");
@@ -99,7 +101,5 @@ ${host}
       expect(Number(await host.must("wc -l </run/notes"))).toBe(Number(notes) + 1);
       const again = await program.run(directory, ["plan", "-detailed-exitcode", ...flags]);
       expect(again.status, again.output).toBe(0);
-    },
-    240_000,
-  );
+    });
 });

@@ -115,6 +115,7 @@ circuit "web" {
 
   test.runIf(hasScript)(
     "plan, apply, drift and destroy also prompt, and prompt again after a wrong passphrase",
+    { tags: ["exhaustive"], timeout: 60_000 },
     async () => {
       write("");
       const wrong = [`Enter passphrase for ${locked}: `, "wrong"] as const;
@@ -134,7 +135,6 @@ circuit "web" {
         expect(done.shown).not.toContain(phrase);
       }
     },
-    60_000,
   );
 
   test("does not prompt without a terminal", async () => {

@@ -150,8 +150,9 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("echo $(cat version lib/deep/version lib/deep/.env)")).toBe("1 1 theirs");
   };
 
-  test("discard reverts edits and overwrites no ignored file", () =>
-    keepsIgnoredFiles("discard", [".env", "lib/.env"]));
+  test("discard reverts edits and overwrites no ignored file", exhaustive, () =>
+    keepsIgnoredFiles("discard", [".env", "lib/.env"]),
+  );
 
   test.for(["refuse", "discard"])(
     "local_changes = %s overwrites no ignored file at any depth",
@@ -172,7 +173,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("git -C lib log -1 --format=%s")).toBe("hotfix");
   });
 
-  test("an update keeps a commit in a submodule that moves to another path", async () => {
+  test("an update keeps a commit in a submodule that moves to another path", exhaustive, async () => {
     await sh("cp -a /srv/lib /srv/renamed; cd /srv/renamed; git mv deep other; git commit -qm renamed");
     const { code, stored, run } = await checkOut({ url: "/srv/renamed" });
     await run("git -C deep commit -q --allow-empty -m hotfix");
@@ -193,7 +194,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await run("cat deep/.env")).toBe("mine");
   });
 
-  test("keeps the files in an uninitialised submodule that becomes a file", async () => {
+  test("keeps the files in an uninitialised submodule that becomes a file", exhaustive, async () => {
     await sh(
       "cp -a /srv/lib /srv/unused; cd /srv/unused; git rm -q deep; touch deep; git add deep; git commit -qm flat",
     );
@@ -239,7 +240,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     ])("a removal keeps %s", keepsCheckout),
   );
 
-  test("a removal deletes a checkout with submodules that has no local data", async () => {
+  test("a removal deletes a checkout with submodules that has no local data", exhaustive, async () => {
     const { code, stored, run } = await checkOut();
     await run("git update-index --skip-worktree version");
     expect(await remove("git", await made("git", { ...code, ref: "next" }, stored))).toBe("");

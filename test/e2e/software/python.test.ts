@@ -122,7 +122,10 @@ printf '#!/bin/sh\\necho started >&2; exit 1' >python; chmod 755 python`);
       expect(await fails("python_environment", { ...venv, ...input })).toContain("started");
   });
 
-  test("refuses code from another user in the environment and in the files that pip reads", async () => {
+  // The previous test covers the common cases.
+  test("refuses code from another user in the environment and in the files that pip reads", {
+    tags: ["exhaustive"],
+  }, async () => {
     const venv = {
       path: "/opt/guarded",
       find_links: ["/srv/wheels"],

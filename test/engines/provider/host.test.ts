@@ -101,7 +101,10 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   const invocation = (): string =>
     readFileSync(join(host.root, "run/units/web.service/active"), "utf8").trim();
 
-  it("plans, applies, plans no changes, reverts drift, updates and destroys", async () => {
+  // `contract.test.ts` covers this life cycle, and `test/e2e/engines/tofu.test.ts` covers it with handlers.
+  it("plans, applies, plans no changes, reverts drift, updates and destroys", {
+    tags: ["exhaustive"],
+  }, async () => {
     const { write, plan, apply, destroy, state } = open(main('"hello\\n"'));
     const first = await plan();
     expect(first.status, first.stdout + first.stderr).toBe(2);
