@@ -168,7 +168,7 @@ function writeLine(
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   const edited = withLine(content ?? Buffer.alloc(0), desired, previous);
   if (findLine(edited, desired).state === "up_to_date")
-    return writeText(facts, edited, toWriteOptions(desired));
+    return writeText(facts, edited, { ...toWriteOptions(desired), parents: content === undefined });
   const reason =
     'would change again on every run because "regexp" also matches the result of the replacement. Use a more specific pattern, for example by anchoring it with ^ and $';
   return [refuseEdit(desired.path, new EditError(reason))];

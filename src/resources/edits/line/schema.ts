@@ -80,7 +80,7 @@ export const lineSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to create the file with mode `0644` if it does not exist. A file created this way is deleted when the line is removed, unless it has other content. Defaults to `false`, which makes a missing file an error.",
+      "Whether to create the file with mode `0644` if it does not exist, along with missing parent directories. A file created this way is deleted when the line is removed, unless it has other content. Defaults to `false`, which makes a missing file an error.",
   }),
   ...writeSettings,
   on_remove: onRemove,
