@@ -190,7 +190,12 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
-      return maskSecrets(await planResource(context, request), requestSecrets);
+      const response = maskSecrets(await planResource(context, request), requestSecrets);
+      const deferredErrors = response.deferredErrors?.map(({ error, cause }) => ({
+        error: secrets.hide([error], requestSecrets)[0]!,
+        cause,
+      }));
+      return deferredErrors === undefined ? response : { ...response, deferredErrors };
     },
     recordUnplanned(request, planned) {
       recordPlannedMembers(context, getKind(request.type), request, planned);

@@ -11,6 +11,7 @@ export type {
   ApplyResponse,
   DataSourceReadRequest,
   DataSourceReadResponse,
+  DeferredError,
   ImportedInstance,
   PlanRequest,
   PlanResponse,
@@ -39,6 +40,9 @@ export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId } from "./import/import-id.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
+
+// Detection of changes that do nothing or cannot succeed.
+export { confirmForecasts } from "./forecast/planned-sequence.ts";
 
 // Detection of conflicts between instances that manage the same object.
 export { findConflicts } from "./objects/conflict-index.ts";

@@ -109,6 +109,20 @@ export interface PlanRequest {
   readonly mayFollow?: boolean;
 }
 
+/**
+ * The part of a host that causes an error: the objects at the paths of the step, a missing user or group, or anything
+ * else.
+ */
+export type ProblemCause =
+  | { readonly type: "paths" | "unknown" }
+  | { readonly type: "account"; readonly name: string };
+
+/** An error with which the apply fails unless an earlier change removes its cause. */
+export interface DeferredError {
+  readonly error: Diagnostic;
+  readonly cause: ProblemCause;
+}
+
 export interface PlanResponse {
   readonly planned: Value;
   /**
@@ -118,6 +132,8 @@ export interface PlanResponse {
   readonly private: Uint8Array;
   readonly diagnostics: readonly Diagnostic[];
   readonly decision: Decision;
+  /** The errors that are missing from `diagnostics`, or are warnings there, because other changes may resolve them. */
+  readonly deferredErrors?: readonly DeferredError[];
   /**
    * The current content of the file that the step edits, if the step has a planned change. It is only used to detect
    * conflicting edits, and must never be shown or saved.
@@ -225,6 +241,8 @@ export interface ApplyResponse {
   readonly kept?: boolean;
   /** Whether a command was skipped because of its `unless` or `only_if` condition. Defaults to false. */
   readonly idle?: true;
+  /** Whether a create or update found its object up to date, and performed no operation. Defaults to false. */
+  readonly wasUpToDate?: true;
 }
 
 /**

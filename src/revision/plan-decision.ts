@@ -149,6 +149,15 @@ export interface Decision {
   readonly removing?: string;
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
   readonly besides?: readonly string[];
+  /** Set if creating or updating the object needs no operation on the host as the plan found it. */
+  readonly needsNoOperation?: true;
+  /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
+  readonly removesNothing?: true;
+  /**
+   * Set if the whole change does nothing on the host, even after the earlier changes of the plan (rule P6). For a
+   * handler, it means that the handler does not run. Only an engine sets it.
+   */
+  readonly isIdle?: true;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
   /**

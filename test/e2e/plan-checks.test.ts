@@ -44,6 +44,7 @@ ${blocks.join("")}}
 
   const file = (more: string) => `file {\n      path = "/srv/x"\n      ${more}\n    }`;
   const unrelated = 'file {\n      path    = "/srv/other"\n      content = "x"\n    }';
+  const command = 'command {\n      run = "true"\n    }';
 
   let before: string;
   beforeEach(async () => {
@@ -78,9 +79,9 @@ ${blocks.join("")}}
     expect([alone.status, alone.text]).toEqual([1, expect.stringContaining(expectedText)]);
     expect(alone.text).toContain(attribute);
     // In a first plan, the earlier step may create the missing object.
-    write([unrelated, step]);
+    write([command, step]);
     const first = await plan();
-    expect([first.status, first.text]).toEqual([0, expect.stringContaining(" 2 to create.")]);
+    expect([first.status, first.text]).toEqual([0, expect.stringContaining(" 1 to create;")]);
     expect(await snapshotHost()).toBe(before);
   });
 
@@ -115,13 +116,13 @@ ${blocks.join("")}}
   });
 
   test("report failed privilege escalation, even if no step reads the host", async () => {
-    for (const step of [unrelated, 'command {\n      run = "true"\n    }']) {
+    for (const step of [unrelated, command]) {
       write([step], "plain");
       const { status, text } = await plan();
       // As with any refused login, the plan continues with the stored state.
       expect([status, text]).toEqual([0, expect.stringContaining("Warning: Privilege escalation failed")]);
     }
-    write(['command {\n      run = "true"\n    }']);
+    write([command]);
     expect((await plan()).status).toBe(0);
     expect(await snapshotHost()).toBe(before);
   });

@@ -1,5 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 import type { PlannedChange } from "../../engine/index.ts";
+import { classifyEffect } from "../../engine/json/index.ts";
 import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
@@ -27,6 +28,8 @@ const maxListedNames = 3;
 export function describeChange(change: PlannedChange, names: ChangeReasonLookups): string {
   const { action, reasons } = change.decision;
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
+  if (change.role === "handler" && change.decision.isIdle)
+    return "will not run because the steps that notify it do not change the host";
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
   if (change.role === "handler") return describeHandler(change, names);
@@ -43,6 +46,8 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
         ? describeCreation(change)
         : actionPhrases[action];
   const text = withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined });
+  if (action !== "delete" && classifyEffect(change) === "recorded" && change.decision.needsNoOperation)
+    return `${text} (no effect on the host)`;
   return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text;
 }
 
@@ -109,7 +114,8 @@ const describeKeptOldObject = ({ decision: { keeps } }: PlannedChange): string =
     : `; the old object stays on the host (${keepReasonTexts[keeps]})`;
 
 function describeRemoval({ decision }: PlannedChange): string {
-  if (decision.keeps === "no_object") return "will be removed from the state (no effect on the host)";
+  if (decision.keeps === "no_object" || (decision.keeps === undefined && decision.removesNothing))
+    return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)
     return `will be removed from the state but left on the host (${keepReasonTexts[decision.keeps]})`;
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";

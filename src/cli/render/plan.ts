@@ -230,7 +230,9 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   const all = collectHosts(changes).size;
   const deletions = changes.filter(({ decision }) => decision.action === "delete");
   const forgotten = deletions.filter(hasNoHostObject).length;
-  const kept = deletions.filter(({ decision }) => decision.keeps !== undefined).length - forgotten;
+  const kept = deletions.filter(
+    (change) => change.decision.keeps !== undefined && !hasNoHostObject(change),
+  ).length;
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return (
     `${colors.bold("Plan:")} ${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
@@ -245,7 +247,8 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
  * Checks whether removing a resource only affects the state, because there is nothing to delete on the host (as with a
  * `command` step).
  */
-export const hasNoHostObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
+export const hasNoHostObject = ({ decision }: PlannedChange): boolean =>
+  decision.keeps === "no_object" || (decision.keeps === undefined && decision.removesNothing === true);
 
 /** Renders the "Changes to outputs" section. Returns an empty string if all outputs are unchanged. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {

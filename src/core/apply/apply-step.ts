@@ -194,6 +194,7 @@ export async function buildStepResponse(
       }),
       diagnostics: warnings,
       ...(after.idle && { idle: true }),
+      ...(after.wasUpToDate && { wasUpToDate: true }),
     };
   } catch (error) {
     return buildStepFailure(work, error, before);

@@ -2,6 +2,7 @@
  * @module Defines the result of checking a planned change against the host, and helpers shared by the create, update
  * and destroy checks.
  */
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -10,6 +11,7 @@ import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../..
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
+import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
@@ -29,6 +31,9 @@ export interface PlanCheckResult {
   readonly besides?: SideEffects;
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;
+  /** Whether the checked create, update or removal needs no operation on the host as it is now. */
+  readonly needsNoOperation?: boolean;
+  readonly deferredErrors?: readonly DeferredError[];
   /** Whether the host was unreachable. */
   readonly unseen?: boolean;
   /** The canonical names that the host reported, such as `/run/x` for `/var/run/x`. See {@link ReadResult}. */

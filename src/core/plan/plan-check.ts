@@ -32,7 +32,14 @@ import {
   withAdvisorySettings,
   withExplicitSettingsOnly,
 } from "../apply/resource-hook-inputs.ts";
+import {
+  deferError,
+  deferUnmetRequirement,
+  forecastOperations,
+  listExpectedErrors,
+} from "../forecast/forecast-apply.ts";
 import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
+import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ObjectExistsRequest, ObjectExistsResponse } from "../provider.ts";
 import {
   getSession,
@@ -108,23 +115,38 @@ export async function checkPlan(
       ? undefined
       : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
     const changes = isNew ? [] : toSettingChanges(decision.edits, kind.schema);
-    const checked = [
-      ...(warning === undefined ? [] : [warning]),
-      ...withholdContents(
+    const checkObject = (hasOtherChanges: boolean) =>
+      withholdContents(
         kind,
         kind.planCheck?.(object, found, {
           ...(stored && { prior: stored }),
           changes,
           removals: removals,
-          hasOtherChanges: others,
+          hasOtherChanges,
           ...run,
         }) ?? [],
-      ),
+      );
+    const own = checkObject(others);
+    const checked = [
+      ...(warning === undefined ? [] : [warning]),
+      ...own,
       ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
     ];
+    const operations = readsHost(kind)
+      ? await forecastOperations(context, kind, { planned, decision, config, prior, priorPrivate }, found)
+      : undefined;
+    const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
+    // A kind that only manages paths reports the same problems whether or not other steps change the host.
+    const alone = others && kind.reach !== "paths" ? checkObject(false) : own;
+    const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
+      deferError(withPermissionAdvice(session.login, error), found, session),
+    );
     const advised = checked.map((one) => withPermissionAdvice(session.login, one));
     return {
       diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
+      // The step that delivers a file applies the later edits, which are not among its own operations.
+      needsNoOperation: operations?.length === 0 && !hasLaterEdits(prior, planned),
+      deferredErrors: object.when instanceof Unknown ? [] : [...expected, ...unmet],
       ...getSideEffects(kind, found, object, removals, changes),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,

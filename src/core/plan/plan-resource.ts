@@ -90,6 +90,8 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
         ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
         ...(besides.length === 0 ? {} : { besides }),
+        ...(checkResult.needsNoOperation && { needsNoOperation: true }),
+        ...(removalResult?.needsNoOperation && { removesNothing: true }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...getKeepDecision(kind, request, decision),
       },
@@ -101,6 +103,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
       ...getEditedContent(kind, checkResult),
+      ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
       ...(checkResult.unseen ? { unseen: true } : {}),
       ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
     };

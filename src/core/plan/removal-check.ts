@@ -43,18 +43,20 @@ export async function checkRemoval(
   decision: Decision,
   planned: Value,
 ): Promise<PlanCheckResult> {
-  if (kind.role === "action" || (kind.removalSettings ?? kind.leftover ?? kind.diffFiles) === undefined)
-    return emptyCheckResult;
+  if (kind.role === "action") return emptyCheckResult;
   if (forgets || isNull(prior) || wasSkipped(getFields(prior)) || !endsManagement(decision, planned))
     return emptyCheckResult;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
   if (getKeepReason(kind, stored, data) !== undefined) return emptyCheckResult;
+  // Removing a step that keeps an object absent does not bring the object back.
+  const unread = { ...emptyCheckResult, needsNoOperation: stored.state === "absent" && !kind.program };
+  if ((kind.removalSettings ?? kind.leftover ?? kind.diffFiles) === undefined) return unread;
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.failedSessions.has(session)) return emptyCheckResult;
     const look = kind.leftover?.(stored);
-    const [checkResult, left, fileDiffs] = await Promise.all([
+    const [checkResult, left, edits] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
         data,
@@ -63,7 +65,7 @@ export async function checkRemoval(
       look === undefined ? [] : checkRelatedObject(context, session, look),
       diffRemoval(context, kind, session, prior, data),
     ]);
-    return { ...checkResult, fileDiffs, diagnostics: [...checkResult.diagnostics, ...left] };
+    return { ...unread, ...checkResult, ...edits, diagnostics: [...checkResult.diagnostics, ...left] };
   } catch (error) {
     if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;
@@ -77,17 +79,19 @@ async function diffRemoval(
   session: Session,
   prior: Value,
   data: PrivateData,
-): Promise<PlanCheckResult["fileDiffs"]> {
-  if (kind.diffFiles === undefined) return undefined;
+): Promise<Pick<PlanCheckResult, "fileDiffs" | "needsNoOperation">> {
+  if (kind.diffFiles === undefined) return {};
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
-  if (found.state !== "present") return undefined;
+  if (found.state !== "present") return {};
   const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const removed = withRemovableMembers({ context, session, kind }, applied, data);
-  return kind
-    .diffFiles(found.facts, removed, (known) =>
-      kind.remove(known, found, data.holderMade, undefined, data.parents),
-    )
-    .map((diff) => ({ ...diff, isRemoval: true }));
+  let needsNoOperation = false;
+  const fileDiffs = kind.diffFiles(found.facts, removed, (known) => {
+    const operations = kind.remove(known, found, data.holderMade, undefined, data.parents);
+    needsNoOperation = operations.length === 0;
+    return operations;
+  });
+  return { fileDiffs: fileDiffs.map((diff) => ({ ...diff, isRemoval: true })), needsNoOperation };
 }
 
 interface StoredObjectRemoval {

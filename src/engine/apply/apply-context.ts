@@ -49,6 +49,8 @@ export interface ApplyContext extends ApplyOptions {
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
   readonly deposedKeys: Map<PlannedInstance, string>;
+  /** The old and new revisions of the steps whose changes have performed no operation (rule C15). */
+  readonly idleRevisions: Set<unknown>;
   /** The planned resource instances, grouped by the rollout batch that their host belongs to. */
   readonly batches: ReadonlyMap<string, readonly PlannedInstance[]>;
 }

@@ -30,7 +30,7 @@ import {
 } from "./apply-context.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
-import { skipUntriggeredHandler } from "./untriggered-handler.ts";
+import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
 
 /**
  * Creates or updates one resource instance, then saves and reports the result.
@@ -151,6 +151,7 @@ export function handleApplyResponse(
     } else failInstance(context, instance, problems);
     return;
   }
+  recordIdleRevisions(context, instance, response);
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);
   const object = markedObject(type, response.state, plan.marks);
   if (!checkPostconditions(context, instance, self, object, emitEnd)) return;

@@ -130,6 +130,7 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
       loaded,
     ),
     deposedKeys: new Map(),
+    idleRevisions: new Set(),
     batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.hostSchedules),
   };
   return context;

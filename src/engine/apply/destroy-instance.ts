@@ -18,6 +18,7 @@ import {
   storeInstance,
 } from "./apply-context.ts";
 import { listDependents } from "./apply-task.ts";
+import { recordIdleRevisions } from "./untriggered-handler.ts";
 
 export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   if (skipIfBlocked(context, instance, context.deleteDependencies.get(instance.resource) ?? [])) return;
@@ -66,6 +67,7 @@ async function destroyObject(
     return;
   }
   reportAll(context, locateDiagnostics(instance, problems));
+  if (decision.action === "delete") recordIdleRevisions(context, instance, response);
   const kept = decision.keeps !== undefined || response.kept === true || isForgotten;
   emitEnd("apply_complete", { kept });
   if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");

@@ -4,7 +4,10 @@
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getPath, setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { getRevision, hasOnlyIdleTriggerChanges, isQuiet } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { ApplyContext } from "./apply-context.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
@@ -16,15 +19,19 @@ import type { ApplyTimePlan } from "./apply-time-plan.ts";
  * @returns the response to save for the skipped handler, or undefined if the handler must run
  */
 export async function skipUntriggeredHandler(
-  { provider }: Pick<ApplyContext, "provider">,
-  { decision, subject, existing, type }: PlannedInstance,
+  { provider, idleRevisions }: Pick<ApplyContext, "provider" | "idleRevisions">,
+  instance: PlannedInstance,
   { config }: ApplyTimePlan,
 ): Promise<ApplyResponse | undefined> {
+  const { decision, subject, existing, type } = instance;
   // An empty `requiresReplace` means that the user forced the replacement or the last apply failed, so the handler must
   // run.
-  if (subject.role !== "handler" || decision.action !== "replace" || decision.requiresReplace.length === 0)
-    return undefined;
-  const { object: prior, private: priorPrivate } = existing!;
+  const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
+  if (subject.role !== "handler" || !(isReplaced || decision.isIdle)) return undefined;
+  const { object, private: priorPrivate } = existing!;
+  const prior = hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
+    ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)
+    : object;
   const { planned, requiresReplace, ...response } = await provider.planResource({
     type: type.name,
     prior,
@@ -40,4 +47,18 @@ export async function skipUntriggeredHandler(
     planned,
     plannedPrivate: response.private,
   });
+}
+
+/**
+ * Records the revisions of a step whose change has done nothing on its host, so that they do not trigger a handler. A
+ * step that the plan expected to work does trigger its handlers, because an earlier step must have made the change.
+ */
+export function recordIdleRevisions(
+  { idleRevisions }: Pick<ApplyContext, "idleRevisions">,
+  { decision, existing, subject }: PlannedInstance,
+  { state, wasUpToDate }: ApplyResponse,
+): void {
+  if (subject.role === "handler" || !decision.isIdle || !isQuiet(decision)) return;
+  if (decision.needsNoOperation && !wasUpToDate) return;
+  for (const object of [existing?.object, state]) idleRevisions.add(object && getRevision(object)?.data);
 }

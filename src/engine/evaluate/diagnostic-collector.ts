@@ -110,6 +110,14 @@ export class DiagnosticCollector {
     return true;
   }
 
+  /** Adds an error, and withdraws the warning with which the same problem was reported earlier. */
+  escalate(error: Diagnostic): void {
+    const warning = this.#byLocation.get(locationKey({ ...error, severity: "warning" }));
+    if (warning !== undefined && this.#found.includes(warning))
+      this.#found.splice(this.#found.indexOf(warning), 1);
+    this.report(error);
+  }
+
   /** Adds several diagnostics. Returns true if none of them is an error. */
   reportAll(diagnostics: readonly Diagnostic[]): boolean {
     for (const diagnostic of diagnostics) this.report(diagnostic);

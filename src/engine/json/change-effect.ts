@@ -19,7 +19,7 @@ import type { PlannedChange } from "../plan.ts";
  * - `kept`: the instance is removed from the state, and its object stays on the host.
  * - `forgotten`: the instance is removed from the state, and has no object on the host.
  * - `recorded`: only the state changes.
- * - `left_out`: the `when` condition is false, or no step notifies the handler on this host.
+ * - `left_out`: the `when` condition is false, or no step that changes the host notifies the handler.
  * - `none`: nothing changes.
  */
 export type ChangeEffect =
@@ -49,14 +49,17 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
       return isSkipped(before) ? "forgotten" : classifyRemoval(change);
     default:
   }
+  if (decision.isIdle && role === "handler") return "left_out";
   if (decision.runs) return "runs";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
   if (role === "handler") return action === "update" ? "recorded" : "runs";
-  if (action === "update" && !changesHost(change)) return "recorded";
+  if (action === "update" && (!changesRevision(change) || (decision.isIdle && !isSkipped(before))))
+    return "recorded";
   if (!hasReadableObject(type)) return "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
-  if (action === "replace") return "replaced";
+  if (action === "replace") return decision.isIdle ? "recorded" : "replaced";
+  if (decision.isIdle && decision.found === undefined) return "recorded";
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
@@ -64,8 +67,9 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
  * Classifies a step that is deleted or disabled by `when`. Its object is either removed from the host, kept there, or
  * never existed.
  */
-function classifyRemoval({ decision: { keeps }, role }: PlannedChange): ChangeEffect {
-  if (keeps === "no_object" || role === "handler") return "forgotten";
+function classifyRemoval({ decision: { keeps, removesNothing }, role }: PlannedChange): ChangeEffect {
+  if (keeps === "no_object" || role === "handler" || (keeps === undefined && removesNothing))
+    return "forgotten";
   return keeps === undefined ? "removed" : "kept";
 }
 
@@ -75,8 +79,12 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
  * Checks whether a change modifies the host. The provider changes the computed `revision` attribute whenever an update
  * touches the host, so any other update affects only the state.
  */
-export function changesHost({ before, after, decision }: PlannedChange): boolean {
-  if (decision.action !== "update") return decision.action !== "none";
+export function changesHost(change: PlannedChange): boolean {
+  const { action, isIdle } = change.decision;
+  return isIdle !== true && (action === "update" ? changesRevision(change) : action !== "none");
+}
+
+function changesRevision({ before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));
   return old === undefined || now === undefined || !valuesEqual(old, now);
 }

@@ -82,8 +82,8 @@ export async function buildPlan(
   const hostSchedules = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
   if (problems.failed) return undefined;
   const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
-  if (!problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning))))
-    return undefined;
+  problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning)));
+  if (problems.failed) return undefined;
   return { ...done, plan: withChecks(selection.narrow(done.plan), results, options) };
 }
 

@@ -163,6 +163,7 @@ function toPlannedInstance(
     wanted: enforcedSettings(type.schema, config),
     ...(realNames === undefined ? {} : { realNames }),
     ...(final.editedContent && { editedContent: final.editedContent }),
+    ...(final.deferredErrors && { deferredErrors: final.deferredErrors }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),
   };
 }

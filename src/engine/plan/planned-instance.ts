@@ -1,6 +1,6 @@
 /** @module Defines the plan for one instance and converts it to the change that is shown to the user. */
 
-import type { RealNames } from "../../core/index.ts";
+import type { DeferredError, RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
@@ -58,6 +58,8 @@ export interface PlannedInstance {
   readonly wanted?: ReadonlySet<string>;
   /** See `PlanResponse.editedContent`. */
   readonly editedContent?: Buffer;
+  /** See `PlanResponse.deferredErrors`. */
+  readonly deferredErrors?: readonly DeferredError[];
   /** True if the object is to be created and its host was unreachable during planning. */
   readonly unseen?: boolean;
   /**

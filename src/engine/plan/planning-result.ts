@@ -13,6 +13,7 @@ import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
+import { applyForecasts } from "./apply-forecasts.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
 import { findSharedObjects } from "./objects/retain-shared-objects.ts";
 import { retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
@@ -61,7 +62,7 @@ export interface PlanningResult {
 /** Builds the complete plan from the planned actions of the individual instances. */
 export function assemblePlan(
   planning: PlannerWorkingState,
-  deletes: readonly PlannedInstance[],
+  deletions: readonly PlannedInstance[],
   outputs: Plan["outputs"],
   hostSchedules: PlanningResult["hostSchedules"],
   problems: DiagnosticCollector,
@@ -79,11 +80,15 @@ export function assemblePlan(
     reads,
     unapplied,
   } = planning;
-  const others = withReasons([...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []));
-  const ending = [...deletes, ...others].filter(
+  const configured = withReasons(
+    [...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []),
+  );
+  const ending = [...deletions, ...configured].filter(
     (instance) => removesObject(toObjectChange(instance)) !== "no",
   );
-  const shared = findSharedObjects(ending, others, findUnselectedObjects(planning, ending));
+  const shared = findSharedObjects(ending, configured, findUnselectedObjects(planning, ending));
+  const markIdle = applyForecasts([...deletions, ...configured], shared, problems);
+  const [deletes, others] = [deletions.map(markIdle), configured.map(markIdle)];
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));
     const { subject, decision } = instance;

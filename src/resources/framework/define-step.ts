@@ -131,6 +131,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     claims: claims && ((object, realNames) => claims({ ...requests.object(object), realNames })),
     parents: parents && ((object, facts) => parents({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
+    reach: occupies.reach ?? (occupies.editedFile && "paths"),
     removedNames: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
     createsContainer:

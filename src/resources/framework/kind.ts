@@ -278,6 +278,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * do not report them as missing.
    */
   readonly provides?: (object: PlainObject) => readonly string[];
+  /** The part of the host that the step can change. If it is undefined, the step can change anything. */
+  readonly reach?: Reach;
   /**
    * Returns settings that have the same effect as destroying the resource, such as `state = "absent"`, so that a
    * destroy can be validated during planning. If unset, destroys are not validated.
@@ -482,3 +484,12 @@ export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "sc
    */
   readonly compiledAs?: string;
 }
+
+/**
+ * The part of a host that a kind can change.
+ *
+ * - `paths`: the paths in its settings, their contents and their missing parent directories. A kind without paths
+ *   changes nothing.
+ * - `accounts`: the account that its ID names, and the files of that account.
+ */
+export type Reach = "paths" | "accounts";

@@ -18,7 +18,7 @@ import type { DerivedPath, Show } from "../../values/schema/schema.ts";
 import type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
-import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
+import type { HostCheck, LocalFiles, Reach, Requirement, ServiceStart } from "./kind.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
@@ -226,6 +226,11 @@ export interface OccupancyHooks<S, F> {
    * do not report them as missing.
    */
   readonly provides?: (request: ObjectRequest<S>) => readonly string[];
+  /**
+   * Limits the part of the host that the step can change, so that the plan can tell whether the step affects a later
+   * one. Default: `paths` if {@link editedFile} is defined, and otherwise no limit.
+   */
+  readonly reach?: Reach;
   /**
    * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
    * steps are then allowed to remove those objects as a side effect.

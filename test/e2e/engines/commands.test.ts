@@ -10,6 +10,10 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { createWebFixture } from "./web-fixture.ts";
 
+/** Makes the write of a page fail in a way that the plan cannot foresee. */
+const blockPage = "touch /srv/page-a && mount --bind /etc/hostname /srv/page-a";
+const unblockPage = "umount /srv/page-a && rm /srv/page-a";
+
 describeLab("conn3x -engine, commands", () => {
   const lab = labHosts(2);
   const { directory, write, hosts, login, web, plain } = createWebFixture(lab);
@@ -143,7 +147,7 @@ circuit "after" {
 }
 `,
       );
-      await hosts()[0].must("mkdir /srv/page-a");
+      await hosts()[0].must(blockPage);
       const stopped = await withEngine("apply", "-auto-approve");
       expect(stopped.status, stopped.output).toBe(1);
       expect(stopped.output).toContain("the rollout stopped before batch 2 because 1 host failed");
@@ -151,7 +155,7 @@ circuit "after" {
         "Apply incomplete: 1 failed, 6 not applied. 1 of 2 hosts changed. 2 created.",
       );
       expect((await hosts()[1].exec("ls /srv/note /srv/last")).status).not.toBe(0);
-      await hosts()[0].must("rmdir /srv/page-a");
+      await hosts()[0].must(unblockPage);
       const rest = await withEngine("apply", "-auto-approve");
       expect(rest.status, rest.output).toBe(0);
       expect(await hosts()[1].must("cat /srv/note /srv/last")).toBe("hellolast");
@@ -162,14 +166,14 @@ circuit "after" {
       tags: ["exhaustive"],
     }, async () => {
       write(web("rollout {\n    batch = 1\n    max_failures = 1\n  }"));
-      await hosts()[0].must("mkdir /srv/page-a");
+      await hosts()[0].must(blockPage);
       const applied = await withEngine("apply", "-auto-approve");
       expect(applied.status, applied.output).toBe(1);
       expect(applied.output).toContain(
         "Apply incomplete: 1 failed, 1 not applied. 2 of 2 hosts changed. 5 created; 1 handler ran.",
       );
       expect(await hosts()[1].must("cat /srv/note /srv/runs")).toBe("helloran\n");
-      await hosts()[0].must("rmdir /srv/page-a");
+      await hosts()[0].must(unblockPage);
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 

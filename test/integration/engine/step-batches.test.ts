@@ -41,7 +41,9 @@ const line = (path: string, text: string, more = "") =>
 const link = (path: string, target: string) => at("link", path, `target = "${target}"`);
 const replace = (path: string, from: string, to: string) =>
   at("replace", path, `regexp = "${from}"\nreplacement = "${to}"`);
-const failing = (path: string) => file(path, 'owner = "no-such-user"');
+/** The plan accepts every numeric ID, but chown(1) rejects this one. */
+const invalidOwner = '"99999999999"';
+const failing = (path: string) => file(path, `owner = ${invalidOwner}`);
 const times = (count: number, step: (i: number) => string) =>
   Array.from({ length: count }, (_, i) => step(i));
 
@@ -194,8 +196,14 @@ test.each<[string, readonly string[], readonly number[], string?]>([
     ": >f",
   ],
   ["a failure", [file("f"), failing("g"), file("same"), line("h", "1")], [4], "echo x >same"],
-  ["a failed edit that later ones build on", [file("f"), line("d/g", "1"), line("d/g", "2")], [3]],
-  ["a line in a missing file", [file("f"), file("g"), at("line", "none", 'line = "1"'), file("h")], [2]],
+  [
+    "a failed edit that later ones build on",
+    [file("f"), line("d/g", "1"), line("d/g", "2")],
+    [3],
+    "ln -s none d",
+  ],
+  // The plan cannot rule out that d/none and none are the same file.
+  ["a line in a missing file", [file("f"), file("d/none"), at("line", "none", 'line = "1"'), file("h")], [2]],
   [
     "a large file",
     [file("f"), at("file", "g", 'content = format("%40000s", "x")'), file("h"), file("i")],
@@ -221,7 +229,7 @@ test.each([
 });
 
 test("a failure does not stop the other instances of its step", async () => {
-  const each = `for_each = toset(["1", "2", "3"])\n${file(`f\${each.key}`, 'owner = each.key == "2" ? "no-such-user" : null')}`;
+  const each = `for_each = toset(["1", "2", "3"])\n${file(`f\${each.key}`, `owner = each.key == "2" ? ${invalidOwner} : null`)}`;
   const { failed, notDone } = await apply([file("e"), each, file("g")]);
   expect(failed.map(({ address }) => address)).toEqual(['conn3x_file.c__s1["a/2"]']);
   expect(notDone).toEqual(['conn3x_file.c__s2["a"]']);

@@ -100,6 +100,8 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(role));
     case "recorded":
+      if (decision.isIdle && decision.needsNoOperation)
+        return `${why && `${why}; `}the host ${context.tense === "past" ? "was" : "is"} already up to date, so only the state ${be} updated`;
       return `${why && `${why}; `}only the state ${be} updated`;
     case "left_out":
       return withReason(`${be} skipped`, describeSkipReason(role));

@@ -79,7 +79,9 @@ function renderSettings(
     case "runs":
       return renderScripts(change, expand);
     case "recorded":
-      return decision.action === "none" ? [] : renderChangedSettings(change, before, after, expand);
+      return decision.action === "none" || isNull(before)
+        ? []
+        : renderChangedSettings(change, before, after, expand);
     default:
       return [];
   }

@@ -11,6 +11,7 @@ import {
   type DriftDescriptionsByAttribute,
   enforcedSettings,
   type PlannedInstance,
+  type PlanResponse,
   type Provider,
   type ReadResponse,
   type RealNames,
@@ -112,7 +113,8 @@ export interface ProviderSideChannel {
  * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
  * the same object.
  */
-export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "editedContent">;
+export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "editedContent"> &
+  Pick<PlanResponse, "deferredErrors">;
 
 /**
  * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply
@@ -214,6 +216,7 @@ export function createProviderLog(
             wanted: enforcedSettings(schema, request.config),
             ...(real === undefined ? {} : { realNames: real }),
             ...(response.editedContent && { editedContent: response.editedContent }),
+            ...(response.deferredErrors && { deferredErrors: response.deferredErrors }),
           });
         }
         const change = {

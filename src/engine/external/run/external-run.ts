@@ -17,6 +17,7 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
+import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
@@ -144,7 +145,12 @@ function checkAndNarrowPlan(
   ];
   if (hasErrors(refusals)) return { refusals };
   const shared = keepSharedObjects({ ...fullPlan, changes }, log);
-  const whole = options.refresh ? handleGoneHosts(shared, loaded, log) : shared;
+  const { plan: whole, errors } = applyExternalForecasts(
+    options.refresh ? handleGoneHosts(shared, loaded, log) : shared,
+    log,
+    loaded,
+  );
+  if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
     plan: { ...plan, diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)] },

@@ -4,6 +4,7 @@ import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
+import { applyExternalForecasts } from "../plan/apply-forecasts.ts";
 import { keepSharedObjects } from "../plan/retain-shared-objects.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import { openSession } from "../program/engine-session.ts";
@@ -45,7 +46,8 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
     // must not be deleted because another instance still manages them.
-    const plan = facts === undefined ? keepSharedObjects(saved, log) : saved;
+    const kept = facts === undefined ? keepSharedObjects(saved, log) : saved;
+    const { plan } = applyExternalForecasts(kept, log, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

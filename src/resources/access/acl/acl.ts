@@ -68,6 +68,7 @@ export const aclKind = defineStep({
     },
     lock: pathLock,
     createsContainer: ({ facts }) => facts?.needsDefaultAcl === true,
+    reach: "paths",
   },
   read: {
     query: aclFacts,

@@ -47,7 +47,7 @@ export const capabilitiesKind = defineStep({
   }
 }`,
   settings: capabilitiesSettings,
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: capabilityFacts,
     exists: ({ facts, settings }) =>

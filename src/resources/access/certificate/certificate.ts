@@ -79,6 +79,7 @@ step "server" {
     // Steps that share a private key run one at a time, so that the key is only generated once.
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
+    reach: "paths",
   },
   read: {
     query: certificateFacts,

@@ -84,6 +84,7 @@ export const groupKind = defineStep({
       claimAccount("group", { ...settings, listed: settings.members, isComplete: true }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
+    reach: "accounts",
   },
   read: {
     query: groupFacts,

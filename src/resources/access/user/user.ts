@@ -57,6 +57,7 @@ export const userKind = defineStep({
       claimAccount("user", { ...settings, listed: settings.groups, isComplete: settings.append === false }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
+    reach: "accounts",
   },
   read: {
     query: userFacts,

@@ -36,7 +36,7 @@ export const assertKind = defineStep({
   }
 }`,
   settings: assertSettings,
-  occupies: { id: { from: [], format: () => "assert" } },
+  occupies: { id: { from: [], format: () => "assert" }, reach: "paths" },
   read: { query: emptyQuery, values: () => ({}) },
   plan: {
     modify({ diff }) {

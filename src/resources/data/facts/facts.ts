@@ -49,7 +49,7 @@ export const factsKind = defineStep({
   }
 }`,
   settings: factsSettings,
-  occupies: { id: { from: [], format: () => "facts" } },
+  occupies: { id: { from: [], format: () => "facts" }, reach: "paths" },
   read: {
     query: factsQuery,
     values: ({ facts }) => facts,

@@ -92,6 +92,7 @@ export const limitsKind = defineStep({
       },
     ],
     lock: file.lock,
+    reach: "paths",
   },
   read: {
     ...file.read,

@@ -81,7 +81,7 @@ export const absentKind = defineStep({
 }`,
   settings: absentSettings,
   validate: checkPath,
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: entryQuery,
     isPresent: () => false,

@@ -100,6 +100,7 @@ export const directoryKind = defineStep({
     lock: pathLock,
     displaces: ({ settings, facts }) =>
       settings.purge === true && facts.kind !== "dangling" ? (facts.extra ?? []) : [],
+    reach: "paths",
   },
   read: {
     query: directoryQuery,

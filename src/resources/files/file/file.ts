@@ -54,7 +54,7 @@ export const fileKind = defineStep({
 }`,
   settings: fileSettings,
   validate: checkContentIsSet,
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     ...wholeFileRead(refuseWrite),
     followUp: contentFollowUp,

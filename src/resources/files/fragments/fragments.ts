@@ -64,7 +64,7 @@ export const fragmentsKind = defineStep({
     isSet("parts") || isSet("directory")
       ? []
       : [errorAt("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: fragmentsQuery,
     followUp: hostPartsFollowUp,

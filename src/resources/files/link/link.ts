@@ -52,7 +52,7 @@ export const linkKind = defineStep({
 }`,
   settings: linkSettings,
   validate: checkHardLinkTarget,
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: linkQuery,
     absent: null,

@@ -72,7 +72,7 @@ export const permissionsKind = defineStep({
             'Set at least one of "mode", "owner" and "group".',
           ),
         ],
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: permissionsQuery,
     exists: ({ facts, settings }) => facts.target !== undefined || settings.ignore_missing === true,

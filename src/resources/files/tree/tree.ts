@@ -63,6 +63,7 @@ export const treeKind = defineStep({
     lock: pathLock,
     displaces: ({ settings, facts }) => listExtraEntries(facts, settings).map(String).sort(),
     createsContainer: ({ isAbsent }) => isAbsent,
+    reach: "paths",
   },
   read: {
     query: treeQuery,

@@ -61,6 +61,7 @@ export const archiveKind = defineStep({
       alias: ({ facts }) => facts.realId,
     },
     lock: pathLock,
+    reach: "paths",
   },
   read: {
     query: archiveFacts,

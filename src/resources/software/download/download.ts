@@ -62,7 +62,7 @@ export const downloadKind = defineStep({
   }
 }`,
   settings: downloadSettings,
-  occupies: { id: pathId, lock: pathLock },
+  occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     ...wholeFileRead(refuse),
     values: ({ facts, settings }) =>

@@ -86,7 +86,7 @@ export const gitKind = defineStep({
   }
 }`,
   settings: gitSettings,
-  occupies: { id: realPathId, lock: pathLock },
+  occupies: { id: realPathId, lock: pathLock, reach: "paths" },
   read: {
     query: gitFacts,
     followUp: remoteReferences,

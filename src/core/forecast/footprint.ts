@@ -1,0 +1,96 @@
+/**
+ * @module Describes the part of a host that a step reads or changes, and checks whether one step can affect another.
+ * Every doubt counts as an effect, because the plan would otherwise reject a configuration that can be applied.
+ */
+import { posix } from "node:path";
+import { getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
+import type { Reach } from "../../resources/framework/kind.ts";
+import { kinds } from "../../resources/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
+import { getPathClaims } from "../objects/path-conflicts.ts";
+import type { ProblemCause } from "../provider.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** The part of a host that one object of a step consists of or depends on. */
+export interface Footprint {
+  /** Identifies the host. It is undefined if the host is unknown, or if the resource belongs to another provider. */
+  readonly host: string | undefined;
+  /** Undefined if the step can read or change anything. */
+  readonly reach: Reach | undefined;
+  /** The absolute paths, both as configured and with symbolic links resolved. */
+  readonly paths: readonly string[];
+  /** The users and groups that the step creates. */
+  readonly accounts: readonly string[];
+}
+
+/** The files that the account tools write. */
+const accountFiles = ["passwd", "shadow", "group", "gshadow", "subuid", "subgid"].map(
+  (name) => `/etc/${name}`,
+);
+
+/** The paths that can make an account known to the name service. See nsswitch.conf(5) and nss-systemd(8). */
+const accountSources = [
+  ...accountFiles,
+  ...["/etc/nsswitch.conf", "/etc/nslcd.conf", "/etc/sssd", "/var/lib/extrausers"],
+  ...["/etc/userdb", "/run/userdb", "/usr/lib/userdb"],
+];
+
+/** Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed. */
+export function getFootprint(type: string, object: Value, realNames: RealNames | undefined): Footprint {
+  const kind = kinds.get(type);
+  const fields = getFields(object);
+  const endpoint = kind && getEndpoint(fields?.get("ssh"));
+  const host = endpoint && `${endpoint} ${getJumpPathKey(fields!.get("ssh"))}`;
+  const unlimited = { host, reach: undefined, paths: [], accounts: [] };
+  if (kind?.role !== "step" || kind.reach === undefined || host === undefined) return unlimited;
+  const hasUnknownPath = [...fields!].some(
+    ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
+  );
+  if (hasUnknownPath) return unlimited;
+  const claims = getPathClaims({
+    type: { name: type, schema: kind.schema },
+    planned: object,
+    marks: [],
+    subject: { address: type },
+  });
+  // Any other setting may name an input on the host, such as the target of a link or the URL of a local repository.
+  const mentioned = [...fields!].flatMap(([name, { data }]) =>
+    name !== "id" && typeof data === "string" ? (/^(?:file:\/\/)?(\/.*)$/.exec(data)?.[1] ?? []) : [],
+  );
+  const accounts = kind.reach === "accounts" ? [String(fields!.get("id")!.data)] : [];
+  const paths = [
+    ...claims.map(({ path }) => path),
+    ...mentioned,
+    ...Object.values(realNames ?? {}),
+    ...accounts.flatMap((name) => [`/home/${name}`, ...accountFiles]),
+  ];
+  return {
+    host,
+    reach: kind.reach,
+    paths: [...new Set(paths.map((path) => posix.resolve("/", path)))],
+    accounts: kind.reach === "accounts" ? (kind.provides?.(plainObject(object)) ?? []) : [],
+  };
+}
+
+/**
+ * Checks whether one path may be the other one or lie below it. It is enough that the other path's last component
+ * occurs in it, because a symbolic link or a bind mount can give a directory a second name.
+ */
+const mayContain = (outer: string, inner: string): boolean =>
+  outer === "/" || `${inner}/`.includes(`${outer.slice(outer.lastIndexOf("/"))}/`);
+
+const mayOverlap = (first: readonly string[], second: readonly string[]): boolean =>
+  first.some((one) => second.some((other) => mayContain(one, other) || mayContain(other, one)));
+
+/** Checks whether a change on the same host can affect the given aspect of a later step. */
+export function mayAffect(change: Footprint, step: Footprint, cause: ProblemCause): boolean {
+  if (change.reach === undefined) return true;
+  if (cause.type === "account")
+    return change.reach === "accounts"
+      ? change.accounts.includes(cause.name)
+      : mayOverlap(change.paths, accountSources);
+  if (cause.type === "paths" && step.reach === "paths") return mayOverlap(change.paths, step.paths);
+  return change.paths.length > 0;
+}

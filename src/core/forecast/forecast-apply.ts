@@ -1,0 +1,114 @@
+/**
+ * @module Runs the apply logic of a step on the facts that the plan has read, without performing any operation. The
+ * result holds unless an earlier change affects the step, which `planned-sequence.ts` decides for the whole plan.
+ */
+
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
+import type { RequirementFacts } from "../../resources/framework/requirements/facts.ts";
+import { notKnownYet, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import { createStepApply } from "../apply/apply-step.ts";
+import { decideOperations } from "../apply/converge.ts";
+import type { DeferredError } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+
+/** A planned create, update or replacement. */
+interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decision"> {
+  readonly config: Value;
+  readonly prior: Value;
+  readonly priorPrivate: Uint8Array;
+}
+
+/**
+ * Returns the operations that an apply would perform on the host as it is now, or undefined if they cannot be
+ * determined. That is the case for unknown settings, and for a plug-in program, which decides during the apply.
+ */
+export async function forecastOperations(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  { planned, decision, config, prior, priorPrivate }: ForecastInput,
+  found: ReadResult<unknown>,
+): Promise<readonly Operation[] | undefined> {
+  if (kind.program !== undefined || found === notKnownYet || !isWhollyKnown(config)) return undefined;
+  // With `-untrusted`, an object can be unreadable only because its script was not allowed to run.
+  if (found.state === "unreadable" && isCheckoutUntrusted()) return undefined;
+  const work = createStepApply(context, kind, {
+    type: kind.type,
+    prior: decision.action === "update" ? prior : nullValue(prior.type),
+    planned,
+    config,
+    plannedPrivate: priorPrivate,
+    update: { changes: decision.edits, dependencies: [], sensitivePaths: [] },
+  });
+  return (await decideOperations(work, found)).operations;
+}
+
+/**
+ * Returns the errors with which the apply would fail if nothing else changed the host.
+ *
+ * @param checked the diagnostics of the kind's plan checks. A kind may deliberately report a refusal as a warning, so
+ *   that a problem on one host does not block the others.
+ */
+export function listExpectedErrors(
+  checked: readonly Diagnostic[],
+  operations: readonly Operation[] = [],
+): readonly Diagnostic[] {
+  const reported = selectPlanDiagnostics(checked, false);
+  const errors = reported.filter(({ severity }) => severity === "error");
+  const refusal = operations.find((operation) => operation.do === "refuse");
+  if (errors.length > 0 || refusal === undefined) return errors;
+  if (reported.length === 0) return [errorDiagnostic(refusal.code, refusal.summary, refusal.detail)];
+  // This problem is a warning only because the check does not know the deletions of the run.
+  return reported.flatMap((one) => (one.code === "path-type-conflict" ? { ...one, severity: "error" } : []));
+}
+
+/** The codes of the errors that depend only on the objects at the paths of their step. */
+const pathErrorCodes: ReadonlySet<string> = new Set([
+  "directory-change-blocked",
+  "directory-not-empty",
+  "file-assembly-blocked",
+  "file-change-blocked",
+  "file-edit-blocked",
+  "file-not-found",
+  "link-change-blocked",
+  "not-a-directory",
+  "path-type-conflict",
+  "tree-change-blocked",
+]);
+
+/** Adds the possible cause to an error that an earlier change may resolve. */
+export function deferError(error: Diagnostic, found: ReadResult<unknown>, { login }: Session): DeferredError {
+  // Whether another user than root can read a path also depends on that user's groups.
+  const isRoot = (login.become ? login.becomeUser : login.user) === "root";
+  const isAboutPaths = pathErrorCodes.has(error.code) && (found.state !== "unreadable" || isRoot);
+  return { error, cause: { type: isAboutPaths ? "paths" : "unknown" } };
+}
+
+/**
+ * Returns the error for a requirement that the host does not meet yet. An account counts as missing even if a step
+ * creates it, because that step may come too late.
+ *
+ * @param found the result of querying the requirement
+ * @param object the result of reading the step's own object
+ */
+export function deferUnmetRequirement(
+  need: Requirement,
+  found: ReadResult<RequirementFacts>,
+  object: ReadResult<unknown>,
+  provided: PlanContext["provided"],
+): readonly DeferredError[] {
+  const name = need.type === "space" ? undefined : need.name;
+  const others = (type: string) => new Set([...(provided?.(type) ?? [])].filter((one) => one !== name));
+  return reportUnmetRequirement(need, found, object, false, others)
+    .filter(({ severity }) => severity === "error")
+    .map((error) => ({ error, cause: name === undefined ? { type: "unknown" } : { type: "account", name } }));
+}

@@ -1,0 +1,151 @@
+/**
+ * @module Checks the forecasts of the individual steps against the changes that precede them in the apply (rule P6).
+ * The provider cannot do this, because it plans the instances concurrently and does not know their order.
+ */
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { kinds } from "../../resources/index.ts";
+import type { Reason } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { isNull, isUnknown } from "../../values/value.ts";
+import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import type { DeferredError, ProblemCause } from "../provider.ts";
+import { type Footprint, getFootprint, mayAffect } from "./footprint.ts";
+
+/** A planned change and its position in the apply. Its values must not have sensitivity marks. */
+export interface SequencedChange extends PlannedObjectChange {
+  /** The address of the resource, without an instance key. */
+  readonly resource: string;
+  /** The addresses of all resources that are applied before this one, or undefined if they are not known. */
+  readonly predecessors: readonly string[] | undefined;
+  readonly realNames?: RealNames | undefined;
+  readonly deferredErrors?: readonly DeferredError[] | undefined;
+}
+
+/** The forecasts that no earlier change can invalidate. */
+export interface ConfirmedForecasts<C> {
+  /** The changes that perform no operation on their host. */
+  readonly idle: ReadonlySet<C>;
+  /** The changes that are certain to fail, with their errors. */
+  readonly failing: ReadonlyMap<C, readonly Diagnostic[]>;
+}
+
+/** The half of a change that modifies a host: either the removal of the old object or the apply of the new one. */
+interface Modification {
+  readonly change: SequencedChange;
+  readonly isRemoval: boolean;
+  readonly footprint: Footprint;
+}
+
+/**
+ * Finds the changes that do nothing, and those that cannot succeed.
+ *
+ * @param changes all planned changes in dependency order, with shared objects already marked as kept
+ */
+export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
+  const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
+  if (!changes.some((change) => mayBeIdle(change) || change.deferredErrors)) return { idle, failing };
+  const modifications = new Modifications([
+    ...changes.filter(deletesObject).map((change) => toModification(change, true)),
+    ...changes
+      .filter((change) => appliesObject(change) && !mayBeIdle(change))
+      .map((change) => toModification(change, false)),
+  ]);
+  for (const change of changes.filter(mayBeIdle)) {
+    const own = appliesObject(change) ? toModification(change, false) : undefined;
+    if (own !== undefined && modifications.mayAffect(own, { type: "paths" })) modifications.add(own);
+    else idle.add(change);
+  }
+  for (const change of changes) {
+    if (change.deferredErrors === undefined) continue;
+    const own = toModification(change, false);
+    const errors = change.deferredErrors.filter(({ cause }) => !modifications.mayAffect(own, cause));
+    if (errors.length > 0)
+      failing.set(
+        change,
+        errors.map(({ error }) => error),
+      );
+  }
+  return { idle, failing };
+}
+
+const isAction = ({ type }: SequencedChange): boolean => kinds.get(type)?.role === "action";
+
+const deletesObject = (change: SequencedChange): boolean =>
+  removesObject(change) !== "no" &&
+  !isAction(change) &&
+  change.decision.keeps === undefined &&
+  change.decision.removesNothing !== true;
+
+/** Checks whether a change creates or updates an object, or runs an action. */
+function appliesObject(change: SequencedChange): boolean {
+  const { decision, after } = change;
+  if (decision.action === "none" || isNull(after)) return false;
+  return wasSkipped(getFields(after)) ? decision.runs === true : renewsRevision(change);
+}
+
+/** Checks whether the plan gives an instance a new revision. A resource of another provider always counts. */
+function renewsRevision({ after }: SequencedChange): boolean {
+  const revision = getFields(after)?.get("revision");
+  return revision === undefined || isUnknown(revision);
+}
+
+/** The reasons for which a change counts even without an operation, because its handlers must run (rule C5). */
+const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
+  "dependency_replaced",
+  "dependency_updated",
+  "drift",
+  "gone",
+  "last_apply_failed",
+  "requested",
+]);
+
+function mayBeIdle(change: SequencedChange): boolean {
+  const { action, reasons, needsNoOperation } = change.decision;
+  if (action === "none" || kinds.get(change.type)?.role !== "step" || deletesObject(change)) return false;
+  if (reasons.some(({ kind }) => overridingReasons.has(kind))) return false;
+  return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
+}
+
+const toModification = (change: SequencedChange, isRemoval: boolean): Modification => ({
+  change,
+  isRemoval,
+  footprint: getFootprint(change.type, isRemoval ? change.before : change.after, change.realNames),
+});
+
+/** The modifications of a plan, indexed by host and by resource. */
+class Modifications {
+  readonly #byHost: Map<string | undefined, Modification[]>;
+  readonly #resources: Set<string>;
+
+  constructor(all: readonly Modification[]) {
+    const groups = groupBy(all, ({ footprint }) => footprint.host);
+    this.#byHost = new Map([...groups].map(([host, group]) => [host, [...group]]));
+    this.#resources = new Set(all.map(({ change }) => change.resource));
+  }
+
+  add(modification: Modification): void {
+    const { footprint, change } = modification;
+    if (!this.#byHost.has(footprint.host)) this.#byHost.set(footprint.host, []);
+    this.#byHost.get(footprint.host)!.push(modification);
+    this.#resources.add(change.resource);
+  }
+
+  /** Checks whether any modification that may run before a step can affect the given aspect of that step. */
+  mayAffect({ change, footprint }: Modification, cause: ProblemCause): boolean {
+    if (cause.type === "paths" && footprint.reach === "paths" && footprint.paths.length === 0) return false;
+    // Deletions run first. Other changes may run earlier unless they depend on the step.
+    const mayPrecede = ({ change: other, isRemoval }: Modification): boolean =>
+      isRemoval || (other !== change && other.predecessors?.includes(change.resource) !== true);
+    const local = [footprint.host, undefined].some((host) =>
+      this.#byHost.get(host)?.some((one) => mayAffect(one.footprint, footprint, cause) && mayPrecede(one)),
+    );
+    // A step on another host can start a server or publish a file that this step needs.
+    return (
+      local ||
+      (cause.type === "unknown" && (change.predecessors?.some((one) => this.#resources.has(one)) ?? true))
+    );
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * @module Recognises changes of a handler's triggers that do not stem from a change on a host (rule C15). A step gets a
+ * new revision when it is created or replaced, and loses it when it is removed, even if it performs no operation.
+ */
+import { getRootName } from "../../revision/edits-and-drift.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isElements, isEntries } from "../../values/nested-values.ts";
+import type { Value } from "../../values/value.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
+
+/** Returns the `revision` attribute of an object, or undefined if the object is null or has no such attribute. */
+export const getRevision = (object: Value): Value | undefined => getFields(object)?.get("revision");
+
+/**
+ * Checks whether a change without operations also leaves its handlers alone. They must still run if the configuration
+ * adopts drift or the step has moved to another address (rule C5).
+ */
+export const isQuiet = ({ drift, edits }: Decision): boolean =>
+  drift.length === 0 && !edits.some(({ path }) => getRootName(path) === "ssh");
+
+function listRevisions({ data }: Value): readonly string[] {
+  if (typeof data === "string") return [data];
+  if (isElements(data)) return data.flatMap(listRevisions);
+  return isEntries(data) ? [...data.values()].flatMap(listRevisions) : [];
+}
+
+/**
+ * Checks whether a handler is planned to run because of its triggers, although the known revisions in its old and new
+ * triggers differ only in order and in idle revisions.
+ *
+ * @param after the handler's new attributes
+ * @param idle the old and new revisions of the steps whose changes perform no operation
+ */
+export function hasOnlyIdleTriggerChanges(
+  { decision, existing }: Pick<PlannedInstance, "decision" | "existing">,
+  after: Value,
+  idle: ReadonlySet<unknown>,
+): boolean {
+  const isTriggered = decision.runs || (decision.action === "replace" && decision.requiresReplace.length > 0);
+  if (!isTriggered || existing === undefined) return false;
+  const [old, now] = [existing.object, after].map((object) =>
+    listRevisions(getFields(object)!.get("triggers")!)
+      .filter((revision) => !idle.has(revision))
+      .sort()
+      .join(),
+  );
+  return old === now;
+}
