@@ -58,7 +58,7 @@ function impliedDirectories(claims: readonly PathRequirement[]): readonly PathRe
   );
   if (absent.size === 0) return [];
   return claims
-    .filter(({ fileType }) => fileType !== "absent" && fileType !== "nothing" && fileType !== "anything")
+    .filter(({ fileType, mustExist }) => mustExist || !["absent", "nothing", "anything"].includes(fileType))
     .flatMap((claim) =>
       [...claim.path.matchAll(/\//g)]
         .map(({ index }) => claim.path.slice(0, index))
@@ -224,6 +224,7 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
  * step that follows symlinks, because that step manages the link's target.
  */
 function isIncompatible(a: PathRequirement, b: PathRequirement): boolean {
+  if ((a.mustExist && b.fileType === "absent") || (b.mustExist && a.fileType === "absent")) return true;
   const isAny = ({ fileType }: PathRequirement) => fileType === "anything" || fileType === "nothing";
   if (a.fileType === b.fileType || isAny(a) || isAny(b)) return false;
   const [link, other] = a.fileType === "link" ? [a, b] : [b, a];

@@ -174,6 +174,8 @@ export interface Occupant<N extends string = string> {
    * that the path must not exist.
    */
   readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
+  /** Whether the step fails if the path is missing, although it neither creates the path nor requires a file type. */
+  readonly mustExist?: boolean;
   /** Whether the path may be a symbolic link to the expected file or directory. */
   readonly followsLinks: boolean;
   /**

@@ -37,3 +37,17 @@ test("rejects a file and a directory at the same path, even if the path is compu
   expect(await listPlanErrors(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);
   expect(await listPlanErrors(file + directoryAt("/srv/b"))).toEqual([]);
 });
+
+test.each([
+  ["acl", 'entry = "user:0"\npermissions = "r"', true],
+  ["acl", 'entry = "user:0"\nstate = "absent"', false],
+  ["capabilities", 'capabilities = ["kill"]', true],
+  ["capabilities", "capabilities = []", false],
+  ["permissions", 'mode = "0600"', true],
+  ["permissions", 'mode = "0600"\nignore_missing = true', false],
+])("checks whether %s with %j needs a path that must be absent", async (kind, settings, isConflict) => {
+  for (const path of ["/srv/a", "/srv/a/b"]) {
+    const steps = `step "a" {\n absent { path = "/srv/a" }\n}\nstep "b" {\n ${kind} {\n path = "${path}"\n${settings}\n }\n}\n`;
+    expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Conflicting path types"] : []);
+  }
+});

@@ -28,10 +28,11 @@ const toLongForm = (text: string): string => {
 
 const describeOccupiedPath: Occupies<"entry" | "permissions" | "recurse" | "state"> = (known) => {
   const [entry, permissions, state] = [known("entry"), known("permissions"), known("state")];
-  const occupant = { fileType: "nothing", followsLinks: true, amends: "permissions" } as const;
+  const mustExist = state === null || state === "present";
+  const occupant = { fileType: "nothing", mustExist, followsLinks: true, amends: "permissions" } as const;
   // A default entry has its own mask, which is not part of the mode.
   const isAccessEntry = typeof entry === "string" && parseEntry(entry)?.isDefault === false;
-  return isAccessEntry && typeof permissions === "string" && (state === null || state === "present")
+  return isAccessEntry && typeof permissions === "string" && mustExist
     ? { ...occupant, grants: { permissions, recurses: known("recurse") === true } }
     : occupant;
 };
