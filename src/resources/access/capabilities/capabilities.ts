@@ -32,6 +32,7 @@ import {
 import { normaliseCapabilityName, sortFlags } from "./capability-text.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
+import { checkTrustedFile, trustedFileFollowUp, untrustedFileReason } from "./trusted-file.ts";
 
 const listDeclaredCapabilities = ({ capabilities }: Planned<CapabilitiesSettings>): readonly string[] =>
   knownStrings(capabilities).map(normaliseCapabilityName);
@@ -50,6 +51,7 @@ export const capabilitiesKind = defineStep({
   occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: capabilityFacts,
+    followUp: trustedFileFollowUp,
     exists: ({ facts, settings }) =>
       facts.sets.size > 0 || definiteValue(settings.capabilities)?.length === 0,
     values: ({ facts, settings }) => findDifferences(settings, facts),
@@ -114,17 +116,19 @@ function setCapabilities(
 ): readonly Operation[] {
   if (Object.keys(findDifferences(settings, facts)).length === 0) return [];
   const { path } = settings;
+  if (facts.isUntrusted)
+    return [
+      asRefusal(
+        errorAt("path", "file-change-blocked", "Cannot grant capabilities", `${path} ${untrustedFileReason}`),
+      ),
+    ];
   const names = listDeclaredCapabilities(settings);
-  // Require that only root can write to the file. Otherwise another user could replace its content, and the next apply
-  // would grant the capabilities to that user's program.
-  const grant = script`# shellcheck disable=SC2046 # Each field of the output is an argument.
-set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
-# shellcheck disable=SC2015 # A failure of any of the conditions is an error.
-[ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] ||
-  c3x_refuse 'can be changed or replaced by users other than root, who could then run any program with the capabilities. Make the file and its directories writable only by root, or use AmbientCapabilities in its systemd unit.'
+  const change =
+    names.length === 0
+      ? script`${enterParentDirectory(path, true)}
+setcap -r "./$c3x_name"`
+      : script`${checkTrustedFile(path, script`c3x_refuse ${untrustedFileReason}`)}
 setcap ${`${names.join(",")}=${sortFlags(settings.flags)}`} "./$c3x_name"`;
-  const change = script`${enterParentDirectory(path, true)}
-${names.length === 0 ? script`setcap -r "./$c3x_name"` : grant}`;
   return [
     { do: "script", script: change, purpose: `set the capabilities of ${path}`, dedicatedChannel: false },
   ];

@@ -1,0 +1,14 @@
+/** Triggers the plan error for capabilities on a program that a user can change. */
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { defineDiagnosticCases, step } from "./diagnostic-cases.ts";
+
+describeLab("diagnostic codes of capabilities", () => {
+  const triggers = defineDiagnosticCases(labHosts(1));
+
+  triggers("capabilities", "file-change-blocked", {
+    setUp: "install -o plain /bin/cat /srv/theirs",
+    before: step("unrelated", "file", 'path = "/srv/other"; content = "x"'),
+    settings: 'path = "/srv/theirs"; capabilities = ["setuid"]',
+    detail: "/srv/theirs can be changed or replaced by users other than root",
+  });
+});
