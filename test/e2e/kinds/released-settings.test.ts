@@ -25,4 +25,11 @@ describeLab("deleted settings", () => {
     expect(await host().must(inspect)).toBe(snapshot);
     expect(object(updated).revision).toBe(object(created).revision);
   });
+
+  test("a unit keeps its revision if it is already in a newly declared state", async () => {
+    const unit = { name: "idle.target", content: "[Install]\nWantedBy=multi-user.target\n" };
+    const created = await made("systemd_unit", unit);
+    const updated = await settled("systemd_unit", { ...unit, enabled: false, running: false }, created);
+    expect(object(updated).revision).toBe(object(created).revision);
+  });
 });

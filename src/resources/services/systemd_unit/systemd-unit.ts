@@ -13,6 +13,7 @@ import {
   defineStep,
   errorAt,
   getFileText,
+  getRootName,
   ignored,
   type Operation,
   type PlanContext,
@@ -221,6 +222,7 @@ function installUnit({
     unit,
   },
   prior,
+  changing,
 }: ApplyRequest<UnitSettings, UnitFacts>): readonly Operation[] {
   const { name } = desired;
   const content = desired.content === ignored ? getFileText(file!) : desired.content;
@@ -235,12 +237,16 @@ function installUnit({
         ? withPausedTimer(name, change)
         : change),
     );
-  } else if (prior !== undefined) operations.push(reloadIfStale(name));
+  } else if (prior !== undefined && !editsOnlyState(changing?.changes)) operations.push(reloadIfStale(name));
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
   if (staysEnabled && extractInstallSettings(content) !== extractInstallSettings(getFileText(file!)))
     operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
+
+/** Checks whether an update is caused only by `enabled` and `running`, and so does not resume a write of the unit file. */
+const editsOnlyState = (changes: PlanContext["changes"] = []): boolean =>
+  changes.length > 0 && changes.every(({ path }) => ["enabled", "running"].includes(getRootName(path)));
 
 /** Surrounds a change of a timer's calendar with the operations that keep the change from starting the job. */
 const withPausedTimer = (timer: string, change: readonly Operation[]): readonly Operation[] => [
