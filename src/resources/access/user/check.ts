@@ -151,7 +151,9 @@ export function describeSideEffects(
     return [
       planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];
-  const { uid, home } = diffUserFields(planned, facts);
+  const { uid, gid, home } = diffUserFields(planned, facts);
+  const group = definiteValue(planned.group);
+  const hasNewGroup = gid !== undefined || (group !== undefined && !facts.database.groups.has(group));
   // List the groups that the user will leave, because the plan diff does not show them if `groups` was previously
   // unset.
   const { leaving } = diffUserGroups(planned, facts, changes);
@@ -162,6 +164,10 @@ export function describeSideEffects(
       : [
           `changes the owner of the files in the home directory to the new UID, but files elsewhere keep the UID ${user.uid}`,
         ]),
+    // usermod(8) does this for -g. The scripts for hosts without shadow-utils change only /etc/passwd.
+    ...(hasNewGroup && facts.database.hasShadowUtils
+      ? [`changes the group of the files in the home directory that have the GID ${user.gid}`]
+      : []),
     ...(home === undefined
       ? []
       : [planned.move_home === true ? `moves ${user.home}` : `does not move ${user.home} (see move_home)`]),

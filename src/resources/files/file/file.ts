@@ -15,6 +15,7 @@ import {
   checkWholeFile,
   type Desired,
   defineStep,
+  definiteValue,
   deleteWholeFile,
   describeLaterEdits,
   describeNonFile,
@@ -22,16 +23,20 @@ import {
   errorAt,
   type FailureCause,
   type FileFacts,
+  hasDesiredHash,
   isFile,
   type Operation,
+  type Planned,
   type Problems,
   pathBatch,
   pathId,
   pathImport,
   pathLock,
+  planMetadataChange,
   putContent,
   type Refusal,
   refuseUntrustedFile,
+  setIdBits,
   toWriteOptions,
   type ValidateRequest,
   wholeFileRead,
@@ -65,12 +70,7 @@ export const fileKind = defineStep({
     modify: planHash,
     check: checkWholeFile,
     needs: listFileRequirements,
-    // A dangling symbolic link at the path is replaced, unless `follow` is set. In that case, the link is kept and its
-    // target is created.
-    sideEffects: ({ facts }) =>
-      facts.kind === "dangling" && facts.followed !== true
-        ? { text: ["removes a symbolic link at this path"] }
-        : undefined,
+    sideEffects: ({ planned, facts }) => ({ text: listSideEffects(planned, facts) }),
     contents: compareContents,
   },
   apply: writeFile,
@@ -96,6 +96,21 @@ function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
   const detail =
     'A file requires one of "content", "content_base64", "source" and "secret_content". To set only the mode or owner of a file, use a permissions step.';
   return [errorAt("content", "missing-argument", "Missing content", detail)];
+}
+
+function listSideEffects(planned: Planned<FileSettings>, facts: FileFacts): readonly string[] {
+  // A dangling symbolic link at the path is replaced, unless `follow` is set. In that case, the link is kept and its
+  // target is created.
+  if (facts.kind === "dangling") return facts.followed ? [] : ["removes a symbolic link at this path"];
+  const dropsSetIdBits =
+    isFile(facts, planned) &&
+    facts.shared &&
+    (facts.mode & setIdBits) !== 0 &&
+    definiteValue(planned.mode) === undefined &&
+    (!hasDesiredHash(facts.sha256, planned) || planMetadataChange(planned, facts) !== undefined);
+  return dropsSetIdBits
+    ? ["clears the setuid and setgid bits, because other users can replace the file (set mode to keep them)"]
+    : [];
 }
 
 function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | null>): readonly Operation[] {

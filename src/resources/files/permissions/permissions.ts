@@ -30,13 +30,9 @@ import {
   requireOwnerAndGroup,
   withRealNames,
 } from "../../framework/index.ts";
+import { capabilitiesFollowUp, listLostPrivileges, type PermissionFacts } from "./lost-privileges.ts";
 import { computeDesiredMode, setPermissions } from "./operations.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
-
-interface PermissionFacts {
-  /** The metadata of the file or directory, or undefined if the path does not exist or is a dangling link. */
-  readonly target?: PathFacts;
-}
 
 /**
  * The query that reads a path's owner, group and mode. It skips the checksum that the `file` step computes, because the
@@ -51,7 +47,7 @@ const permissionsQuery: FactQuery<PermissionFacts, PathQueryKey, Planned<Permiss
 export const permissionsKind = defineStep({
   name: "permissions",
   description:
-    "Manages the mode, owner and group of an existing file or directory without reading or writing its content. Removing the step does not change the host. Symbolic links owned by root are followed. The setuid and setgid bits are preserved when the owner changes. If non-root users can modify the file, Conn3x refuses to add these bits or to carry them over to a new owner or group. The import ID is the path.",
+    "Manages the mode, owner and group of an existing file or directory without reading or writing its content. Removing the step does not change the host. Symbolic links owned by root are followed. The setuid and setgid bits are preserved when the owner changes. So are file capabilities, unless non-root users can replace the file. If non-root users can modify the file, Conn3x refuses to add these bits or to carry them over to a new owner or group. The import ID is the path.",
   example: `step "private_crontab" {
   permissions {
     path           = "/etc/crontab"
@@ -75,6 +71,7 @@ export const permissionsKind = defineStep({
   occupies: { id: pathId, lock: pathLock, reach: "paths" },
   read: {
     query: permissionsQuery,
+    followUp: capabilitiesFollowUp,
     exists: ({ facts, settings }) => facts.target !== undefined || settings.ignore_missing === true,
     values: readValues,
     exactNames: ({ facts: { target }, settings }) => (target ? exactPrincipals(target, settings) : {}),
@@ -86,6 +83,7 @@ export const permissionsKind = defineStep({
     // Do not require the owner and group to exist if `ignore_missing` is set, because the package that creates them may
     // not be installed.
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
+    sideEffects: ({ planned, facts }) => ({ text: listLostPrivileges(planned, facts) }),
   },
   apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),
   import: pathImport,
