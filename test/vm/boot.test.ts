@@ -85,4 +85,20 @@ describeVm("a real boot", () => {
       "running\nLABEL=root / ext4 errors=remount-ro 0 1",
     );
   });
+
+  test("succeeds after line steps have tried to break fstab and sshd", async () => {
+    const [host] = vm.hosts;
+    for (const [path, line] of [
+      ["/etc/fstab", "/dev/missing /srv/data ext4 defaults 0 2"],
+      ["/etc/fstab", "UUID=00000000-0000-4000-8000-000000000000 /srv/data ext4 defaults 0 2"],
+      ["/etc/ssh/sshd_config", "NoSuchOption yes"],
+    ]) {
+      // An earlier command could resolve the problem, so the plan only warns and the apply must protect the host.
+      const breaking = step("break", "line", `path = "${path}"`, `line = "${line}"`);
+      const { run } = createCircuitFixture(vm, step("first", "command", 'run = "true"') + breaking);
+      expect(await run("apply -auto-approve", 1)).toContain("The change was rolled back.");
+    }
+    await host.reboot();
+    expect(await host.must("systemctl is-system-running; systemctl is-active ssh")).toBe("running\nactive\n");
+  });
 });
