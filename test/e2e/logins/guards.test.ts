@@ -116,6 +116,7 @@ describeLab("guards on the objects that a login needs", () => {
     ["file", { path: "/etc/sudoers.d/other", content: "plain ALL=(ALL) ALL\n", mode: "0440" }],
     ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 nofail 0 2" }],
     ["directory", { path: "/home/deploy", mode: "0700" }],
+    ["line", { path: "/etc/pam.d/su", line: "auth required pam_wheel.so" }],
   ])("applies and removes %s %j without a warning", async (kind, settings) => {
     expect(await planCodes(kind, settings)).toEqual([]);
     const stored = await settled(kind, settings);

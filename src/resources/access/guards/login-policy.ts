@@ -2,11 +2,13 @@
 import { script } from "../../framework/index.ts";
 import { type Guard, hasChanged, listChangedLines } from "./guard.ts";
 
-/** The PAM services of sshd, sudo, su and doas, and the files that Debian, Red Hat and SUSE include in them. */
+/** The PAM services of sshd and sudo, and the files that Debian, Red Hat and SUSE include in them. */
 const pamFiles =
-  "sshd sudo su doas common-auth common-account common-session common-session-noninteractive system-auth password-auth postlogin"
+  "sshd sudo common-auth common-account common-session common-session-noninteractive system-auth password-auth postlogin"
     .split(" ")
     .map((name) => `/etc/pam.d/${name}`);
+/** The PAM services that matter only to a login that escalates its privileges without sudo. */
+const otherPamFiles = ["/etc/pam.d/su", "/etc/pam.d/doas"];
 const accessFiles = ["/etc/hosts.allow", "/etc/hosts.deny", "/etc/security/access.conf"];
 
 /** Matches a limit (limits.conf(5)) that forbids sudo or logins, or that is too low to start a shell. */
@@ -16,9 +18,16 @@ const blockingLimit =
 /** The guard of the login policy. Only a real login can evaluate it, so the plan reports every relevant change. */
 export const loginPolicyGuard: Guard = {
   subject: "the login policy",
-  paths: [...pamFiles, ...accessFiles, "/etc/security/limits.conf", "/etc/security/limits.d"],
+  paths: [
+    ...pamFiles,
+    ...otherPamFiles,
+    ...accessFiles,
+    "/etc/security/limits.conf",
+    "/etc/security/limits.d",
+  ],
   protects: "login",
   inspect: script`c3x_print_settings pam ${pamFiles}
+c3x_print_settings other-pam ${otherPamFiles}
 c3x_print_settings access ${accessFiles}
 c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.conf`,
   compare(change) {
@@ -31,6 +40,8 @@ c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.con
       (domains.includes(line.trim().split(/\s/)[0]!) || /^\s*\S*[:%]/.test(line));
     const changes = {
       "the PAM configuration of sshd or sudo": hasChanged(change, "pam"),
+      "the PAM configuration of su or doas":
+        login.user !== "root" && login.sudo === undefined && hasChanged(change, "other-pam"),
       "the list of clients that may log in": hasChanged(change, "access"),
       [`a resource limit of ${login.user}`]: listChangedLines(change, "limits").some(blocksLogin),
     };
