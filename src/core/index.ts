@@ -45,6 +45,7 @@ export { upgradeState } from "./stored/upgrade-state.ts";
 export { confirmForecasts } from "./forecast/planned-sequence.ts";
 
 // Detection of conflicts between instances that manage the same object.
+export { findKeptParts, type KeptParts, withKeptParts } from "./claims/shared-parts.ts";
 export { findConflicts } from "./objects/conflict-index.ts";
 export { createConflictIndex, type ObjectConflictDetector } from "./objects/conflict-index.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
@@ -65,3 +66,4 @@ export {
   type ObjectRetentionReason,
 } from "./objects/object-claims.ts";
 export { keepObject, type PlannedObjectChange, removesObject } from "./objects/object-removal.ts";
+export type { SharedParts } from "../resources/framework/claim.ts";

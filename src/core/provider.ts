@@ -6,6 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
@@ -204,6 +205,8 @@ export interface ApplyRequest {
   readonly adopts?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
+  /** The parts of the prior object that an update or a removal must keep, because other instances declare them. */
+  readonly shared?: SharedParts | undefined;
   /**
    * Called with crash recovery data just before the host is changed.
    * For a create, it is called if the object or its containing file has appeared or disappeared since the plan. The

@@ -128,6 +128,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     getHostIdentity(session),
     kind,
     decodePlanned(request.plannedPrivate),
+    request.shared,
   );
   const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
   const desired = found.state === "present" ? preserveIgnoredSettings(work, found.facts) : work.desired;

@@ -116,7 +116,13 @@ async function removeLocked(
       withRemovableMembers({ context, session, kind }, withExplicitSettingsOnly(kind, now, data), data),
       withDeclaredMembers({ context, session, kind }, prior, found),
       data.holderMade,
-      getPlannedRemovals(context, getHostIdentity(session), kind, decodePlanned(request.plannedPrivate)),
+      getPlannedRemovals(
+        context,
+        getHostIdentity(session),
+        kind,
+        decodePlanned(request.plannedPrivate),
+        request.shared,
+      ),
       data.parents,
     );
   };

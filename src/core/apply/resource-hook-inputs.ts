@@ -1,4 +1,6 @@
 /** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
+
+import type { SharedParts } from "../../resources/framework/claim.ts";
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
@@ -61,7 +63,9 @@ export const getPlannedRemovals = (
   host: string,
   { type }: AnyStepImplementation,
   { shown }: PlannedPrivateData = {},
+  shared?: SharedParts,
 ): PlannedRemovals => ({
   named: plannedChanges.removedNames(host, type),
   ...(shown === undefined ? {} : { shown }),
+  ...(shared && { shared }),
 });

@@ -1,52 +1,66 @@
 /** @module Detects steps whose claims cannot hold at the same time, so that they would never converge (G1). */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
-import { groupBy } from "../../values/group-by.ts";
+import type { Claim, ClaimKey } from "../../resources/framework/claim.ts";
 import { at } from "../../values/path.ts";
-import { describeInstance, diagnosticLocation, type PlannedInstance } from "../objects/planned-instance.ts";
-import { type Claimant, getClaims, type InstanceClaim } from "./instance-claims.ts";
+import {
+  areUnchanged,
+  describeInstance,
+  diagnosticLocation,
+  type PlannedInstance,
+} from "../objects/planned-instance.ts";
+import { indexEnclosingClaims, listLookupKeys } from "./claim-index.ts";
+import { type Claimant, getAccountClaims, getClaims, type InstanceClaim } from "./instance-claims.ts";
 
 type PlannedClaim = InstanceClaim<PlannedInstance>;
 
-const lookupKey = (host: string, key: ClaimKey): string => `${serializeClaimKey(key)} ${host}`;
+/** Checks whether a claim restricts the parts of its object. */
+const coversParts = ({ value, scope }: Claim): boolean => value === null || scope !== undefined;
 
 /**
  * Returns the keys under which an index stores an instance (`known`), and the keys of the instances whose claims may
- * contradict its own (`lookups`). Claims on sibling objects, such as grants on two tables, never meet.
+ * contradict its own (`lookups`). Claims on sibling objects, such as grants on two tables, never meet. Neither do claims
+ * that only require an object to exist, such as the owner of a thousand files.
  */
 export function getClaimIndexKeys(instance: Claimant): Record<"known" | "lookups", readonly string[]> {
-  const keys = getClaims(instance).map(({ host, key, value, scope }) => {
-    const own = lookupKey(host, key);
-    const ancestors = key.slice(1).map((_, i) => lookupKey(host, key.slice(0, i + 1)));
-    const coversParts = value === null || scope !== undefined;
+  const keys = [...getClaims(instance), ...getAccountClaims(instance)].map((claim) => {
+    const path = listLookupKeys(claim);
+    const own = path.at(-1)!;
+    const valued = typeof claim.value === "string" ? [`value of ${own}`] : [];
     return {
-      known: [own, ...ancestors.map((ancestor) => `below ${ancestor}`)],
-      lookups: [own, ...ancestors, ...(coversParts ? [`below ${own}`] : [])],
+      known: [
+        ...valued,
+        ...path.map((key) => `within ${key}`),
+        ...(coversParts(claim) ? [`covers ${own}`] : []),
+      ],
+      lookups: [
+        ...valued,
+        ...path.map((key) => `covers ${key}`),
+        ...(coversParts(claim) ? [`within ${own}`] : []),
+      ],
     };
   });
   return { known: keys.flatMap(({ known }) => known), lookups: keys.flatMap(({ lookups }) => lookups) };
 }
 
-/** Returns a function that finds the claims on the same object as a given claim, or on an object that contains it. */
-function indexClaims<I extends Claimant>(claims: readonly InstanceClaim<I>[]) {
-  const byKey = groupBy(claims, ({ host, key }) => lookupKey(host, key));
-  return ({ host, key }: InstanceClaim<I>): readonly InstanceClaim<I>[] =>
-    key.flatMap((_, i) => byKey.get(lookupKey(host, key.slice(0, i + 1))) ?? []);
-}
-
 /** Returns one error for each pair of instances with contradicting claims. */
 export function findClaimConflicts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
-  const claims = instances.flatMap(getClaims);
-  const findEnclosing = indexClaims(claims);
+  const declared = instances.flatMap(getClaims);
+  // Most steps need an account, so those claims are only collected if a step could contradict them.
+  const removesObject = declared.some(({ value }) => value === null);
+  const claims = removesObject ? [...declared, ...instances.flatMap(getAccountClaims)] : declared;
+  const findEnclosing = indexEnclosingClaims(declared);
+  const findRestricting = indexEnclosingClaims(
+    declared.filter((claim) => claim.value !== undefined || coversParts(claim)),
+  );
   const reported = new Map<PlannedInstance, Set<PlannedInstance>>();
   return claims.flatMap((inner) => {
-    const enclosing = findEnclosing(inner);
-    const outer = enclosing.find(
+    const outer = findRestricting(inner).find(
       (other) =>
         other.instance !== inner.instance &&
+        !areUnchanged(other.instance, inner.instance) &&
         !reported.get(inner.instance)?.has(other.instance) &&
         !reported.get(other.instance)?.has(inner.instance) &&
-        contradicts(other, inner, enclosing),
+        contradicts(other, inner, findEnclosing),
     );
     if (outer === undefined) return [];
     reported.set(inner.instance, (reported.get(inner.instance) ?? new Set()).add(outer.instance));
@@ -54,12 +68,12 @@ export function findClaimConflicts(instances: readonly PlannedInstance[]): reado
   });
 }
 
-/**
- * Checks whether a claim rules out another claim on the same object or on a part of it.
- *
- * @param enclosing all claims on the key of `inner` and on its ancestors
- */
-function contradicts(outer: PlannedClaim, inner: PlannedClaim, enclosing: readonly PlannedClaim[]): boolean {
+/** Checks whether a claim rules out another claim on the same object or on a part of it. */
+function contradicts(
+  outer: PlannedClaim,
+  inner: PlannedClaim,
+  findEnclosing: (claim: PlannedClaim) => readonly PlannedClaim[],
+): boolean {
   const isAbsent = inner.value === null;
   if (outer.value === null) return !isAbsent;
   const differs = outer.value !== undefined && inner.value !== undefined && outer.value !== inner.value;
@@ -67,25 +81,7 @@ function contradicts(outer: PlannedClaim, inner: PlannedClaim, enclosing: readon
   if (outer.scope === "recursive") return differs;
   const isListed = ({ instance, key }: PlannedClaim) =>
     instance === outer.instance && key.length === inner.key.length;
-  return outer.scope === "exclusive" && !isAbsent && !enclosing.some(isListed);
-}
-
-/**
- * Returns a function that finds the declared instance whose recursive claim already requires everything that a removed
- * instance claims. Deleting the removed instance's object would undo part of that claim.
- */
-export function createCoveringClaimFinder<I extends Claimant>(
-  declared: readonly I[],
-): (removed: I) => I | undefined {
-  const findEnclosing = indexClaims(declared.flatMap(getClaims).filter(({ scope }) => scope === "recursive"));
-  return (removed) =>
-    getClaims(removed)
-      .flatMap((claim) =>
-        findEnclosing(claim).filter(
-          ({ key, value }) => key.length < claim.key.length && value === claim.value,
-        ),
-      )
-      .at(0)?.instance;
+  return outer.scope === "exclusive" && !isAbsent && !findEnclosing(inner).some(isListed);
 }
 
 /** Describes a key from the innermost object outwards, such as `member alice of group adm`. */
@@ -113,7 +109,7 @@ function claimConflictError(outer: PlannedClaim, inner: PlannedClaim): Diagnosti
   return errorDiagnostic(
     "conflicting-claims",
     "Steps contradict each other",
-    `On ${inner.hostName}, ${problem}. The steps would revert each other's changes in every run. Make their settings agree, or manage the object in only one step.`,
+    `On ${inner.hostName}, ${problem}. The host cannot satisfy both steps. Make their settings agree, or manage the object in only one step.`,
     { ...diagnosticLocation(inner.instance), attribute: at(inner.setting) },
   );
 }

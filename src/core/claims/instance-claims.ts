@@ -1,6 +1,6 @@
 /** @module Collects the claims and the file edit of a planned or stored instance. */
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
-import type { Claim } from "../../resources/framework/claim.ts";
+import type { Claim, PathClaim } from "../../resources/framework/claim.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -9,12 +9,12 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
-import { isSkipped } from "../objects/planned-instance.ts";
+import { isSkipped, type PlannedInstance } from "../objects/planned-instance.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** An instance whose claims can be compared with those of other instances. */
-export type Claimant = InstanceObjectIdentity;
+export type Claimant = InstanceObjectIdentity & Pick<PlannedInstance, "wanted">;
 
 /** The host of an instance. */
 interface ClaimHost {
@@ -52,18 +52,51 @@ function getClaimHost(kind: AnyStepImplementation, { planned }: Claimant): Claim
   return { host: `${endpoint} ${getJumpPathKey(fields.get("ssh"))}`, hostName: formatEndpoint(endpoint) };
 }
 
-/** Returns the claims that an instance declares. A claim is left out if its setting is externally managed. */
-export function getClaims<I extends Claimant>(instance: I): readonly InstanceClaim<I>[] {
-  const kind = kinds.get(instance.type.name);
-  if (kind?.role !== "step" || kind.claims === undefined) return [];
+/**
+ * Calls a hook of an instance's kind, and returns the results that the instance enforces. A result is left out if its
+ * setting is externally managed, or has a value that was only read from the host.
+ */
+function collectEnforced<I extends Claimant, T extends { readonly setting: string }>(
+  instance: I,
+  selectHook: (
+    kind: AnyStepImplementation,
+  ) => ((object: PlainObject, names: Claimant["realNames"]) => readonly T[]) | undefined,
+): readonly (T & ClaimHost & { readonly instance: I })[] {
+  const { type, planned, realNames, wanted } = instance;
+  const kind = kinds.get(type.name);
+  const hook = kind?.role === "step" ? selectHook(kind) : undefined;
+  if (kind?.role !== "step" || hook === undefined) return [];
   const host = getClaimHost(kind, instance);
-  const { mode, ignore } = parseDriftPolicy(getFields(instance.planned) ?? new Map());
+  const { mode, ignore } = parseDriftPolicy(getFields(planned) ?? new Map());
   if (host === undefined || mode !== "enabled") return [];
-  return kind
-    .claims(plainObject(instance.planned), instance.realNames)
-    .filter(({ setting }) => !ignore.has(setting))
+  const isFromHost = (setting: string) =>
+    type.schema.attributes[setting]?.computed && wanted?.has(setting) === false;
+  return hook(plainObject(planned), realNames)
+    .filter(({ setting }) => !ignore.has(setting) && !isFromHost(setting))
     .map((claim) => ({ ...claim, ...host, instance }));
 }
+
+/** Returns the claims that an instance declares. */
+export const getClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
+  collectEnforced(instance, (kind) => kind.claims);
+
+/** Returns the requirements that an instance declares for paths that are not in its settings. */
+export const getDeclaredPathClaims = (instance: Claimant): readonly PathClaim[] =>
+  collectEnforced(instance, (kind) => kind.pathClaims);
+
+/** Returns a claim for each user and group that an instance needs, such as the owner of a file. */
+export const getAccountClaims = <I extends Claimant>(instance: I): readonly InstanceClaim<I>[] =>
+  collectEnforced(
+    instance,
+    ({ needs }) =>
+      needs &&
+      ((object) =>
+        needs(object, new Map()).flatMap((need): readonly Claim[] =>
+          (need.type === "user" || need.type === "group") && !need.optional
+            ? [{ key: [`${need.type}:${need.name}`], setting: need.attribute }]
+            : [],
+        )),
+  );
 
 /**
  * Returns the edit that an instance makes to a file, as a list of at most one element. The list is empty if any drift

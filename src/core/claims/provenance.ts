@@ -4,8 +4,8 @@
  */
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { serializeClaimKey } from "../../resources/framework/claim.ts";
-import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
+import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -45,7 +45,7 @@ function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObjec
     context.sharesOwnership && typeof id === "string" && on_remove !== undefined && state !== "absent";
   const path = kind.fileEdit?.getPath(object);
   return {
-    object: ownsObject ? spell(kind.type, id) : [],
+    object: ownsObject ? [...spell(kind.type, id), ...listEntryKeys(kind, object, names)] : [],
     container:
       path !== undefined
         ? spell("file", removeExtraSlashes(path))
@@ -55,12 +55,53 @@ function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObjec
   };
 }
 
+/**
+ * Returns a key for each entry that an instance adds to a file. The key holds the text of the entry, so that it is the
+ * same for steps of different kinds, such as `sysctl` and `line`.
+ */
+function listEntryKeys(
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  names: RealNames | undefined,
+): readonly string[] {
+  const { fileEdit, pathClaims } = kind;
+  const entries = fileEdit
+    ? [{ path: fileEdit.getPath(object), edit: (content: Buffer) => fileEdit.apply(object, content) }]
+    : (pathClaims?.(object, names) ?? []);
+  return entries.flatMap(({ path, edit }) => {
+    const text = edit?.(Buffer.alloc(0));
+    return text?.length ? [`entry ${removeExtraSlashes(path)} ${text}`] : [];
+  });
+}
+
+/** Returns the key that records that Conn3x gave everything below a claim's key the claim's value. */
+const getRecursiveKey = (key: ClaimKey, value: Claim["value"]): string =>
+  `below ${serializeClaimKey(key)} ${value}`;
+
+/** Returns the claims of an instance, if they can share their provenance with other instances. */
+const listOwnedClaims = (
+  { context, session, kind }: ProvenanceScope,
+  object: PlainObject,
+): readonly Claim[] =>
+  context.sharesOwnership ? (kind.claims?.(object, context.names.of(getHostIdentity(session))) ?? []) : [];
+
+/** Checks whether Conn3x created an instance's object for a recursive claim, such as a grant on all tables. */
+const isCreatedByRecursiveClaim = (scope: ProvenanceScope, object: PlainObject): boolean =>
+  listOwnedClaims(scope, object).some(
+    ({ key, value, identifies }) =>
+      identifies && getCreatedKeys(scope).has(getRecursiveKey(key.slice(0, -1), value)),
+  );
+
 /** Records which objects Conn3x created for an instance, so that other instances in this run can inherit them. */
 export function recordProvenance(scope: ProvenanceScope, object: PlainObject, data: PrivateData): void {
   // The user has released these objects from Conn3x's ownership.
   if (object.on_remove === "keep") return;
   const [created, keys] = [getCreatedKeys(scope), getKeys(scope, object)];
-  if (data.existedBefore === false) for (const key of keys.object) created.add(key);
+  if (data.existedBefore === false) {
+    for (const key of keys.object) created.add(key);
+    for (const claim of listOwnedClaims(scope, object))
+      if (claim.scope === "recursive") created.add(getRecursiveKey(claim.key, claim.value));
+  }
   if (data.holderMade === true) for (const key of keys.container) created.add(key);
   for (const key of data.parents ?? []) created.add(key);
 }
@@ -108,6 +149,7 @@ export function inheritProvenance(
     .map(({ key }) => serializeClaimKey(key));
   return {
     ...data,
+    ...(isCreatedByRecursiveClaim(scope, desired) && { existedBefore: false }),
     ...(keys.object.some((key) => created.has(key)) && { existedBefore: false }),
     ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
     ...(parents.length > 0 && { parents }),

@@ -11,6 +11,7 @@ import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { findClaimConflicts, getClaimIndexKeys } from "../claims/claim-conflicts.ts";
 import { findEditConflicts } from "../claims/edit-conflicts.ts";
+import { findEntryConflicts } from "../claims/entry-conflicts.ts";
 import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
@@ -129,5 +130,7 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
     ...findAclMaskConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
-  return direct.length > 0 ? direct : [...findClaimConflicts(instances), ...findEditConflicts(instances)];
+  return direct.length > 0
+    ? direct
+    : [...findClaimConflicts(instances), ...findEditConflicts(instances), ...findEntryConflicts(claims)];
 }

@@ -15,8 +15,9 @@ import { at } from "../../values/path.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { createCoveringClaimFinder } from "../claims/claim-conflicts.ts";
 import { createSharedEditFinder } from "../claims/edit-conflicts.ts";
+import { createSharedEntryFinder } from "../claims/entry-conflicts.ts";
+import { indexDeclaredClaims } from "../claims/shared-claims.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { removalDeletesData } from "./data-loss-warning.ts";
 import { type InstanceObjectIdentity, possibleIdentities } from "./object-identity.ts";
@@ -83,9 +84,10 @@ export function findRetentions(
 ): readonly (ObjectRetentionReason | undefined)[] {
   const claims = new ManagedObjectRegistry();
   for (const object of declared) claims.declare(object);
-  const [findCoveringClaim, findSharedEdit] = [
-    createCoveringClaimFinder(declared),
+  const { findHolder } = indexDeclaredClaims(declared);
+  const [findSharedEdit, findSharedEntry] = [
     createSharedEditFinder(declared),
+    createSharedEntryFinder(declared),
   ];
   return removed.map((object) => {
     const holders = claims
@@ -99,7 +101,7 @@ export function findRetentions(
     if (other !== undefined) return { retainedBy: other.address, keeps: "shared" };
     if (same.length > 0) return { retainedBy: object.address, keeps: "same_object" };
     if (holders[0] !== undefined) return { retainedBy: holders[0].address, keeps: "managed_contents" };
-    const sharer = findCoveringClaim(object) ?? findSharedEdit(object);
+    const sharer = findHolder(object) ?? findSharedEdit(object) ?? findSharedEntry(object);
     if (sharer !== undefined && sharer.address !== object.address)
       return { retainedBy: sharer.address, keeps: "shared" };
     const presumed = findPresumedHolder(object, declared);
@@ -152,7 +154,7 @@ function addAndMatch(
 ): readonly ManagedObject[] {
   for (const key of new Set(keys)) if (own.get(key)?.push(object) === undefined) own.set(key, [object]);
   const matches = new Set(keys.flatMap((key) => opposite.get(key) ?? []));
-  return [...matches].filter((other) => !differsOutsideId(object, other));
+  return [...matches].filter((other) => !differsOutsideId(object, other) && !writesOtherFiles(object, other));
 }
 
 function declaredKeys(object: ManagedObject): readonly string[] {
@@ -252,6 +254,18 @@ function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
       isWhollyKnown(value) && (!isNull(value) || attribute.default !== undefined);
     return values.every(isSet) && !isEquivalentOnHost(attribute, ...values, undefined);
   });
+}
+
+/**
+ * Checks whether two objects with the same ID are stored in different files, such as the files of a kernel module whose
+ * name is spelled with `-` and with `_`.
+ */
+function writesOtherFiles(a: ManagedObject, b: ManagedObject): boolean {
+  if (a.type.name !== b.type.name || a.type.schema.paths === undefined) return false;
+  const [own, other] = [a, b].map((one) =>
+    pathClaims(one).flatMap(({ whole, path }) => (whole ? [path] : [])),
+  );
+  return own!.length > 0 && other!.length > 0 && !own!.some((path) => other!.includes(path));
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey, type SshEndpoint } from "../../host/login/index.ts";
+import type { PathClaim } from "../../resources/framework/claim.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -17,7 +18,14 @@ import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-f
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { Unknown, type Value } from "../../values/value.ts";
-import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
+import { getDeclaredPathClaims } from "../claims/instance-claims.ts";
+import {
+  areUnchanged,
+  describeInstance,
+  diagnosticLocation,
+  isSkipped,
+  type PlannedInstance,
+} from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
 export interface PathRequirement extends Occupant {
@@ -27,6 +35,8 @@ export interface PathRequirement extends Occupant {
   readonly written: string;
   /** The path exactly as it is configured or derived from other settings. */
   readonly configured: string;
+  /** The kind's own declaration, if the requirement comes from `occupies.pathClaims`. */
+  readonly declared?: PathClaim;
   /** The name of the setting that specifies the path. */
   readonly setting: string;
   /** The address and port of the host, for use in messages. */
@@ -78,7 +88,13 @@ export const findContentConflicts = (claims: readonly PathRequirement[]): readon
     if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
     const text = writer?.whole?.text;
     const editor =
-      writer && here.find((other) => other.edits?.(text ?? new Uint8Array()) && !isKeptEdit(writer, other));
+      writer &&
+      here.find(
+        (other) =>
+          !(other.declared && areUnchanged(writer.instance, other.instance)) &&
+          other.edits?.(text ?? new Uint8Array()) &&
+          !isKeptEdit(writer, other),
+      );
     return writer === undefined || editor === undefined ? [] : [overwrittenEditError(writer, editor)];
   });
 
@@ -190,33 +206,46 @@ export function listDeclaredPaths(schema: ResourceSchema, object: PlainObject): 
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
 export function getPathClaims(instance: PlannedInstance): readonly PathRequirement[] {
   const { type, planned, realNames } = instance;
-  const occupying = getPathSettings(type.schema);
-  const fields = occupying.length === 0 ? undefined : getFields(planned);
+  const [occupying, declared] = [getPathSettings(type.schema), getDeclaredPathClaims(instance)];
+  const fields = occupying.length + declared.length === 0 ? undefined : getFields(planned);
   if (fields === undefined || isSkipped(planned)) return [];
   const known = (name: string) => knownSetting(planned, name);
   const ssh = getPath(planned, at("ssh"));
   const endpoint = getEndpoint(ssh);
   if (endpoint === undefined) return [];
   const host = `${endpoint} ${getJumpPathKey(ssh)}`;
-  return occupying.flatMap(({ setting, occupies, pathOf }) => {
-    const path = pathOf(known);
-    if (typeof path !== "string") return [];
-    const occupant = occupies(known);
-    if (occupant === undefined) return [];
-    const real = realNames?.[path] ?? path;
-    return [
-      {
-        path: removeExtraSlashes(real),
-        written: removeExtraSlashes(path),
-        configured: path,
-        setting,
-        endpoint,
-        host,
-        instance,
-        ...occupant,
-      },
-    ];
+  const locate = (path: string, setting: string) => ({
+    path: removeExtraSlashes(realNames?.[path] ?? path),
+    written: removeExtraSlashes(path),
+    configured: path,
+    setting,
+    endpoint,
+    host,
+    instance,
   });
+  return [
+    ...occupying.flatMap(({ setting, occupies, pathOf }) => {
+      const path = pathOf(known);
+      if (typeof path !== "string") return [];
+      const occupant = occupies(known);
+      return occupant === undefined ? [] : [{ ...locate(path, setting), ...occupant }];
+    }),
+    ...declared.map((claim) => ({
+      ...locate(claim.path, claim.setting),
+      ...toOccupant(claim),
+      declared: claim,
+    })),
+  ];
+}
+
+function toOccupant({ fileType, leadsTo, edit }: PathClaim): Occupant {
+  const edits = edit && ((content: Uint8Array) => !edit(Buffer.from(content)).equals(content));
+  return {
+    fileType: fileType ?? (edits?.(new Uint8Array()) ? "file" : "nothing"),
+    followsLinks: fileType !== "link",
+    ...(leadsTo !== undefined && { leadsTo }),
+    ...(edits && { edits }),
+  };
 }
 
 /**

@@ -77,6 +77,10 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
   return set;
 }
 
+/** Checks whether the host was found to satisfy both instances, which proves that they can hold at the same time. */
+export const areUnchanged = (a: PlannedInstance, b: PlannedInstance): boolean =>
+  a.decision?.action === "none" && b.decision?.action === "none";
+
 export const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
 /** Returns the display name of an instance, followed by its file and line if they are known. */

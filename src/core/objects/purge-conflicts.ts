@@ -49,7 +49,9 @@ export function findPurgeConflicts(claims: readonly PathRequirement[]): readonly
     if (rival !== undefined && directory.by === "purge" && !directory.hasExceptions)
       return [sharedDirectoryError(directory, rival)];
     const lost = here.find(
-      ({ path, fileType }) =>
+      ({ path, fileType, declared }) =>
+        // An entry in a file does not depend on the file's mode or owner.
+        (declared === undefined || directory.by === "purge") &&
         fileType !== "nothing" &&
         fileType !== "absent" &&
         isBelow(path, claim.path) &&
@@ -152,7 +154,7 @@ function managedPathError(
   return errorDiagnostic(
     code,
     summary,
-    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} ${effect}, which ${describeInstance(lost.instance)} manages. Paths that are managed by a module or a resource block are not excluded automatically. Add ${name} to ${setting}.`,
+    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} ${effect}, which ${describeInstance(lost.instance)} manages. ${lost.declared ? "Paths that no setting names" : "Paths that are managed by a module or a resource block"} are not excluded automatically. Add ${name} to ${setting}.`,
     { ...diagnosticLocation(directory.instance), attribute: at(by) },
   );
 }

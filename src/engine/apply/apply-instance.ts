@@ -249,6 +249,7 @@ export function buildApplyRequest(
     checked: true,
     ...(plansAdoption(decision) && { adopts: true }),
     ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
+    ...(updates && { shared: context.decided.keptParts.get(objectName(instance))?.shared }),
     ...getInheritedPrivate(context, instance),
   };
 }

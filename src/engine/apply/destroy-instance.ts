@@ -1,7 +1,7 @@
 /**
  * @module Destroys one object during an apply: a removed instance, the old half of a replacement, or a deposed object.
  */
-import type { ApplyResponse } from "../../core/index.ts";
+import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
@@ -48,7 +48,10 @@ async function destroyObject(
   const { resource, key, existing, decision, subject } = instance;
   const emitEnd = emitApplyStart(context, instance, "delete", deposed);
   const isForgotten = context.decided.forgotten.has(objectName(instance));
-  const response = isForgotten ? createForgetResponse(instance) : await requestDelete(context, instance);
+  const shared = context.decided.keptParts.get(objectName(instance))?.shared;
+  const response = isForgotten
+    ? createForgetResponse(instance)
+    : await requestDelete(context, instance, shared);
   const problems =
     existing === undefined
       ? response.diagnostics
@@ -78,6 +81,7 @@ async function destroyObject(
 const requestDelete = (
   { provider }: ApplyContext,
   { type, existing, plannedPrivate, decision }: PlannedInstance,
+  shared: ApplyRequest["shared"],
 ): Promise<ApplyResponse> =>
   provider.applyResource({
     type: type.name,
@@ -88,6 +92,7 @@ const requestDelete = (
     sensitive: hasUndeclaredSecrets(type, existing!.marks),
     sensitivePaths: existing!.marks.map(({ path }) => path),
     checked: true,
+    shared,
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });
 

@@ -124,6 +124,7 @@ const emptyPlanResult = {
   expansions: new Map(),
   hostSchedules: new Map(),
   forgotten: new Set<string>(),
+  keptParts: new Map(),
 } satisfies Partial<PlanningResult>;
 
 /**

@@ -1,13 +1,13 @@
 /** @module Combines the planned actions of all instances into the displayed plan and the data needed to apply it. */
 
 import {
+  type KeptParts,
   keepObject,
   type ObjectRetentionReason,
-  type PlannedObjectChange,
   removesObject,
+  withKeptParts,
 } from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
-import { nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
@@ -15,8 +15,8 @@ import { storableVariables } from "../evaluate/variables/ephemeral-values.ts";
 import type { Plan, PlannedChange, StreamedResourceChanges } from "../plan.ts";
 import { applyForecasts } from "./apply-forecasts.ts";
 import { findReferencedInstances, indexByResource, withReasons } from "./change-reasons.ts";
-import { findSharedObjects } from "./objects/retain-shared-objects.ts";
-import { retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
+import { findSharedObjects, findSharedParts, toObjectChange } from "./objects/retain-shared-objects.ts";
+import { previousObjectWarning, retainedObjectWarnings } from "./objects/retained-object-warnings.ts";
 import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import {
@@ -57,6 +57,8 @@ export interface PlanningResult {
    * because another instance also manages them.
    */
   readonly forgotten: ReadonlySet<string>;
+  /** The parts of their previous objects that changes must keep for other instances, by {@link objectName}. */
+  readonly keptParts: ReadonlyMap<string, KeptParts>;
 }
 
 /** Builds the complete plan from the planned actions of the individual instances. */
@@ -97,6 +99,10 @@ export function assemblePlan(
       : [{ ...retention, address: subject.address, action: decision.action }];
   });
   for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
+  const keptParts = findSharedParts([...deletes, ...others], others);
+  const getKeptParts = (instance: PlannedInstance) =>
+    keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
+  problems.reportAll(others.flatMap((one) => previousObjectWarning(one.subject.address, getKeptParts(one))));
   const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");
   const dependants = findDependantsOfReplaced(others);
   const deferredReads = reads.flatMap(({ instance, object }) =>
@@ -108,6 +114,10 @@ export function assemblePlan(
     changes: hideSensitiveFileDiffs(
       [...deletes, ...others]
         .map((instance) => keepIfShared(instance, shared))
+        .map((instance) => ({
+          ...instance,
+          decision: withKeptParts(instance.decision, getKeptParts(instance)),
+        }))
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
     ),
@@ -134,6 +144,7 @@ export function assemblePlan(
     expansions,
     hostSchedules,
     forgotten,
+    keptParts,
   };
 }
 
@@ -183,13 +194,6 @@ function keepIfShared(
     ? instance
     : { ...instance, decision: keepObject(toObjectChange(instance), retention.keeps) };
 }
-
-const toObjectChange = ({ type, decision, existing, planned }: PlannedInstance): PlannedObjectChange => ({
-  type: type.name,
-  decision,
-  before: existing?.object ?? nullValue(planned.type),
-  after: planned,
-});
 
 /**
  * Finds the instances that refer to a replaced instance and are updated or replaced by the same plan.

@@ -1,4 +1,9 @@
 /** @module Defines claims, with which a step declares the host objects and parts of objects that it manages. */
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { isPlainObject, type Plain } from "../../values/plain-data.ts";
+import type { Occupant } from "../../values/schema/schema.ts";
+import type { RealNames } from "./fact-query.ts";
+import { hasUnknown } from "./known-setting-values.ts";
 
 /**
  * The hierarchical name of an object on a host, from the outermost object inwards. Each segment has the form
@@ -24,8 +29,35 @@ export interface Claim {
    * exist there. With `recursive`, all of them must have the claim's value.
    */
   readonly scope?: "exclusive" | "recursive";
-  /** The setting that the claim comes from. A conflict is reported at that setting. */
+  /**
+   * Whether the key names the step's own object, as its `id` does. Removing the step then keeps the object while
+   * another step claims it or a part of it. Default: false.
+   */
+  readonly identifies?: boolean;
+  /**
+   * The setting that the claim comes from. A conflict is reported at that setting. The claim does not apply if the
+   * setting is externally managed, or if its value was only read from the host.
+   */
   readonly setting: string;
+}
+
+/** A requirement for a path that the step changes although no setting names it, such as `/etc/fstab`. */
+export interface PathClaim extends Pick<Occupant, "leadsTo"> {
+  readonly path: string;
+  /** The required file type. Default: `file` if {@link edit} adds something to an empty file, otherwise `nothing`. */
+  readonly fileType?: Occupant["fileType"];
+  /** Returns the content of the file with the step's entry in effect. It must not change a content that is up to date. */
+  readonly edit?: (content: Buffer) => Buffer;
+  /** See {@link Claim.setting}. */
+  readonly setting: string;
+}
+
+/** The parts of a step's previous object that other steps still declare, and that a change must therefore keep. */
+export interface SharedParts {
+  /** Whether an update moves the step to another object while another step declares the previous one. */
+  readonly isWhole: boolean;
+  /** The keys that other steps claim at or below the keys of the step's previous claims. */
+  readonly keys: readonly ClaimKey[];
 }
 
 /** An object that a step creates implicitly if it is missing, such as the section of an INI key. */
@@ -37,3 +69,41 @@ export interface ImplicitParent {
 
 /** Returns the form of a key that is used for lookups and is stored in the state. */
 export const serializeClaimKey = (key: ClaimKey): string => JSON.stringify(key);
+
+/** Returns the key of the object at a path, such as `virtual environment:/opt/shop`, with symbolic links resolved. */
+export const getPathKey = (type: string, path: string, realNames: RealNames | undefined): ClaimKey => [
+  `${type}:${removeExtraSlashes(realNames?.[path] ?? path)}`,
+];
+
+/**
+ * Returns claims that require all steps on one object to agree on settings that cannot be read back from the host,
+ * such as the URL of a download. Lists are compared without regard to their order.
+ *
+ * @param values the values by setting. Null is a value of its own. Undefined and unknown values are not claimed.
+ */
+export const claimSettings = (
+  key: ClaimKey,
+  values: Readonly<Record<string, Plain | undefined>>,
+): readonly Claim[] =>
+  Object.entries(values).flatMap(([setting, value]) =>
+    value === undefined || hasUnknown(value)
+      ? []
+      : [{ key: [...key, `setting:${setting}`], value: formatUnordered(value), setting }],
+  );
+
+function formatUnordered(value: Plain): string {
+  const parts = isPlainObject(value) ? Object.entries(value) : value;
+  if (!Array.isArray(parts)) return value === null ? "" : JSON.stringify(String(value));
+  return [...new Set(parts.map((part) => JSON.stringify(part)))].sort().join();
+}
+
+/** Returns the names of the objects of one type, such as `table`, among the parts that other steps still declare. */
+export const listSharedNames = (shared: SharedParts | undefined, type: string): readonly string[] => [
+  ...new Set(
+    (shared?.keys ?? []).flatMap((key) =>
+      key
+        .filter((segment) => segment.startsWith(`${type}:`))
+        .map((segment) => segment.slice(type.length + 1)),
+    ),
+  ),
+];

@@ -124,11 +124,13 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
   const { id, lock, claims, parents, members, provides, removes, displaces, createsContainer } = occupies;
+  const { pathClaims } = occupies;
   const withDeclared = members?.withDeclared;
   return {
     id: buildIdentifier(name, settings, id, requests),
     exclusive: lock && ((object) => lock(requests.object(object))),
     claims: claims && ((object, realNames) => claims({ ...requests.object(object), realNames })),
+    pathClaims: pathClaims && ((object, realNames) => pathClaims({ ...requests.object(object), realNames })),
     parents: parents && ((object, facts) => parents({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
     reach: occupies.reach ?? (occupies.editedFile && "paths"),
@@ -323,7 +325,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     operate: (object, found, stored, changing, removals) =>
       withFacts(found, { object, phase: "apply", stored }, asRefusal, (facts) => {
         const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");
-        const prior = stored && requests.stored(stored);
+        const shared = removals?.shared;
+        const prior = stored && !shared?.isWhole ? requests.stored(stored) : undefined;
         const request = {
           facts,
           realNames: found.realNames,
@@ -338,12 +341,13 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         });
         if (unmet?.length) return unmet.map(asRefusal);
         const wasSet = requests.isSet(stored ?? {});
-        return definition.apply({ ...request, wasSet, desired, changing, removals });
+        return definition.apply({ ...request, wasSet, desired, changing, removals, shared });
       }),
     remove: (object, found, createdContainer = false, removals = undefined, createdParents = []) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {
         const request = { facts, realNames: found.realNames, prior: requests.stored(object) };
         const origin = {
+          shared: removals?.shared,
           createdContainer,
           isCreatedParent: (key: ClaimKey) => createdParents.includes(serializeClaimKey(key)),
         };

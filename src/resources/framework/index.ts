@@ -5,7 +5,16 @@
  */
 
 // Functions for defining resource types, and the argument types of their hooks.
-export type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
+export {
+  type Claim,
+  type ClaimKey,
+  claimSettings,
+  getPathKey,
+  type ImplicitParent,
+  listSharedNames,
+  type PathClaim,
+  type SharedParts,
+} from "./claim.ts";
 export { defineDataSource } from "./data-source.ts";
 export { type ActionDefinition, defineAction, type RunRequest } from "./define-action.ts";
 export { defineStep, reportReadFailure } from "./define-step.ts";
@@ -219,3 +228,4 @@ export {
   parseLaterEdits,
 } from "./later-edits.ts";
 export { getDeliveredName } from "../../values/schema/file-roles.ts";
+export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";

@@ -14,7 +14,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ManagedEntryTrackingHooks } from "../../values/schema/managed-entry-tracking.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
-import type { Claim, ImplicitParent } from "./claim.ts";
+import type { Claim, ImplicitParent, PathClaim } from "./claim.ts";
 import type { DriftDescriptionHooks } from "./drift-descriptions.ts";
 import type { FactQuery, FollowUpFactQuery, ReadResult, RealNames } from "./fact-query.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
@@ -264,6 +264,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly members?: ManagedEntryTrackingHooks<F>;
   /** Returns the objects that the step claims in addition to its ID and its paths. */
   readonly claims?: (object: PlainObject, realNames: RealNames | undefined) => readonly Claim[];
+  /** See `OccupancyHooks.pathClaims`. */
+  readonly pathClaims?: (object: PlainObject, realNames: RealNames | undefined) => readonly PathClaim[];
   /** Returns the objects that the step creates implicitly if they are missing, such as the section of an INI key. */
   readonly parents?: (object: PlainObject, facts: F) => readonly ImplicitParent[];
   /** Set if the step edits part of one file, and its facts are a `TextFile`. */

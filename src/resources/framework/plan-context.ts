@@ -3,6 +3,7 @@
  */
 import type { SettingChange } from "../../revision/setting-change.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import type { SharedParts } from "./claim.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {
@@ -49,6 +50,8 @@ export interface PlannedRemovals {
    * planning.
    */
   readonly shown?: readonly string[];
+  /** The parts that the change must not remove. They are only known during the apply. */
+  readonly shared?: SharedParts;
 }
 
 /**

@@ -15,7 +15,7 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
-import type { Claim, ClaimKey, ImplicitParent } from "./claim.ts";
+import type { Claim, ClaimKey, ImplicitParent, PathClaim, SharedParts } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Reach, Requirement, ServiceStart } from "./kind.ts";
@@ -201,6 +201,13 @@ export interface OccupancyHooks<S, F> {
   readonly claims?: (
     request: ObjectRequest<S> & { readonly realNames: RealNames | undefined },
   ) => readonly Claim[];
+  /**
+   * Returns requirements for paths that {@link paths} cannot express, such as an entry in a file that other steps also
+   * write. They are only used to compare steps. The request is the same as for {@link claims}.
+   */
+  readonly pathClaims?: (
+    request: ObjectRequest<S> & { readonly realNames: RealNames | undefined },
+  ) => readonly PathClaim[];
   /**
    * Returns the objects that the step creates around its own object if they are missing, such as the section of an INI
    * key. See {@link DeleteRequest.isCreatedParent}.
@@ -552,7 +559,10 @@ export interface PlanHooks<S, F, A, N extends string = never> {
 /** The input of {@link StepDefinition.apply}. */
 export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
   readonly desired: Desired<S>;
-  /** The object from the state, or undefined if it is being created. */
+  /**
+   * The object from the state. It is undefined if the object is being created, or if the step moves to another object
+   * while another step still declares the previous one.
+   */
   readonly prior: Stored<S> | undefined;
   /**
    * Returns whether a setting was set explicitly in the prior state. It returns false if the object is being created.
@@ -562,6 +572,8 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   readonly changing: ChangeContext | undefined;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
+  /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */
+  readonly shared?: SharedParts | undefined;
 }
 
 /** The input of {@link StepDefinition.delete}. */
@@ -580,6 +592,8 @@ export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
   readonly isCreatedParent: (key: ClaimKey) => boolean;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
+  /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */
+  readonly shared?: SharedParts | undefined;
 }
 
 /**

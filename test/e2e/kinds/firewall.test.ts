@@ -2,6 +2,7 @@
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { createStepRunner, type Step } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
@@ -51,6 +52,23 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
   const open = () => Promise.all([2201, 2202].map(acceptsConnections));
 
   labContractSuite(lab, import.meta.filename);
+
+  test("keeps a rule that another step declares when a step changes its port", async () => {
+    const rule = (port: number): Step => [kind, `backend = "nftables"; port = "${port}"`];
+    const listPorts = async () => (await sh("nft list table inet conn3x")).match(/(?<=dport )\d+/g)?.sort();
+    const { run } = createStepRunner(lab);
+    await run({ a: rule(80), b: rule(80) }, "apply -auto-approve");
+    for (const [a, b] of [
+      [80, 81],
+      [81, 80],
+      [80, 82],
+    ] as const) {
+      await run({ a: rule(a), b: rule(b) }, "apply -auto-approve");
+      expect(await listPorts()).toEqual([a, b].map(String).sort());
+    }
+    await run({}, "apply -auto-approve");
+    expect(await sh("nft list ruleset")).not.toContain("dport");
+  });
 
   test("the lockout check accounts for ports that earlier steps open or move sshd to", async () => {
     const closing = { backend: "nftables", action: "deny" };

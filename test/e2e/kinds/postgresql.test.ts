@@ -8,6 +8,7 @@ import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { psql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
+import { createStepRunner, type Step } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { postgresqlCases } from "../removal/cases.ts";
@@ -41,6 +42,26 @@ describeLab("PostgreSQL", () => {
     expect(await isSuperuser()).toBe("");
     await settled("postgresql_role", role, gone);
     expect(await isSuperuser()).toBe("f");
+  });
+
+  test("removing a grant on all tables keeps an equal grant on one table", async () => {
+    await sql(
+      "CREATE ROLE sharer; CREATE SCHEMA sharing; CREATE TABLE sharing.a (); CREATE TABLE sharing.b ()",
+    );
+    const grant = (object: string): Step => [
+      "postgresql_grant",
+      `role = "sharer"; database = "postgres"; schema = "sharing"; privileges = ["SELECT"]; ${object}`,
+    ];
+    const [all, one] = [grant('on = "all_tables"'), grant('on = "table"; object = "a"')];
+    const listReadable = () =>
+      sql("SELECT table_name FROM information_schema.table_privileges WHERE grantee = 'sharer' ORDER BY 1");
+    const { run } = createStepRunner(lab);
+    await run({ all, one }, "apply -auto-approve");
+    await run({ one }, "apply -auto-approve");
+    expect(await listReadable()).toBe("a");
+    await run({ one }, "destroy -auto-approve");
+    expect(await listReadable()).toBe("");
+    await sql("DROP SCHEMA sharing CASCADE; DROP ROLE sharer");
   });
 
   test("drops an absent database, but does not drop it again when the step is removed", async () => {

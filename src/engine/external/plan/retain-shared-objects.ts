@@ -4,15 +4,21 @@
  * it.
  */
 import {
+  findKeptParts,
   findRetentions,
   keepObject,
   type ManagedObject,
   providerSchema,
   removesObject,
+  withKeptParts,
 } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/retained-object-warnings.ts";
+import {
+  previousObjectWarning,
+  type RetainedObject,
+  retainedObjectWarnings,
+} from "../../plan/objects/retained-object-warnings.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 
@@ -20,15 +26,50 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
  * Finds planned deletions of host objects that another resource instance still manages. Marks them as kept in the plan,
  * and instructs the provider to leave those objects on the host.
  */
-export function keepSharedObjects(plan: Plan, log: ProviderSideChannel): Plan {
-  const conn3xChanges = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
-  const removals = conn3xChanges.filter((change) => removesObject(change) !== "no");
+export const keepSharedObjects = (plan: Plan, log: ProviderSideChannel): Plan =>
+  keepSharedParts(keepRemovedObjects(plan, log), log);
+
+const listConn3xChanges = (plan: Plan): readonly PlannedChange[] =>
+  plan.changes.filter(({ type }) => providerSchema.resources.has(type));
+
+const listDeclared = (plan: Plan, log: ProviderSideChannel): readonly ManagedObject[] =>
+  listConn3xChanges(plan)
+    .filter(({ after }) => !isNull(after))
+    .map((change) => toManagedObject(change, "after", log));
+
+/** Instructs the provider to keep the parts of changed objects that other instances still declare. */
+function keepSharedParts(plan: Plan, log: ProviderSideChannel): Plan {
+  const kept = findKeptParts(
+    listConn3xChanges(plan).filter(({ decision }) => decision.action !== "none"),
+    (change) => ({
+      ...change,
+      before: unmarkDeep(change.before).value,
+      after: unmarkDeep(change.after).value,
+      getStored: () => toManagedObject(change, "before", log),
+    }),
+    () => listDeclared(plan, log),
+  );
+  if (kept.size === 0) return plan;
+  for (const [{ type, before }, { shared }] of kept) log.keepParts(type, unmarkDeep(before).value, shared);
+  return {
+    ...plan,
+    changes: plan.changes.map((change) => ({
+      ...change,
+      decision: withKeptParts(change.decision, kept.get(change)),
+    })),
+    diagnostics: [
+      ...plan.diagnostics,
+      ...[...kept].flatMap(([{ address }, parts]) => previousObjectWarning(address, parts)),
+    ],
+  };
+}
+
+function keepRemovedObjects(plan: Plan, log: ProviderSideChannel): Plan {
+  const removals = listConn3xChanges(plan).filter((change) => removesObject(change) !== "no");
   if (removals.length === 0) return plan;
   const found = findRetentions(
     removals.map((change) => toManagedObject(change, "before", log)),
-    conn3xChanges
-      .filter(({ after }) => !isNull(after))
-      .map((change) => toManagedObject(change, "after", log)),
+    listDeclared(plan, log),
   );
   const retentions = new Map(removals.map((change, i) => [change, found[i]]));
   const staying: RetainedObject[] = [];

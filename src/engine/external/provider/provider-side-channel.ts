@@ -15,6 +15,7 @@ import {
   type Provider,
   type ReadResponse,
   type RealNames,
+  type SharedParts,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
@@ -72,6 +73,8 @@ export interface ProviderSideChannel {
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeepOnHostReason): void;
+  /** Records the parts of an object that its update or deletion must keep for other instances. */
+  keepParts(type: string, prior: Value, shared: SharedParts): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
   keepReason(type: string, prior: Value): KeepOnHostReason | undefined;
   /**
@@ -129,6 +132,7 @@ export interface SavedSideChannelData {
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
+  readonly keptParts?: readonly (readonly [object: string, shared: SharedParts])[];
   readonly differences?: readonly (readonly [object: string, differences: DriftDescriptionsByAttribute])[];
 }
 
@@ -156,6 +160,7 @@ export function createProviderLog(
   const kept = new Set<string>();
   const idle = new Set<string>();
   const toKeep = new Map(saved.keeps);
+  const keptParts = new Map(saved.keptParts);
   const adopted = new Set<string>();
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
@@ -250,6 +255,7 @@ export function createProviderLog(
           ...(login && { login }),
           ...(adopts && { adopts }),
           ...(toKeep.has(key) && { keepsObject: true }),
+          shared: keptParts.get(key),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));
@@ -271,6 +277,7 @@ export function createProviderLog(
     wasKept: (type, prior) => kept.has(objectKey(type, prior)),
     wasIdle: (type, planned) => idle.size > 0 && idle.has(objectKey(type, planned)),
     keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
+    keepParts: (type, prior, shared) => void keptParts.set(objectKey(type, prior), shared),
     keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
     adopt(type, planned) {
       for (const key of adoptionKeys(type, planned)) adopted.add(key);
@@ -290,6 +297,7 @@ export function createProviderLog(
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],
+      ...(keptParts.size > 0 && { keptParts: [...keptParts] }),
       ...(differences.size > 0 && { differences: [...differences] }),
     }),
   };

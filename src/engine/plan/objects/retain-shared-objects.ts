@@ -2,7 +2,15 @@
  * @module Prevents the deletion of an object that another instance still manages, for example after a step was renamed
  * or when two steps manage the same file.
  */
-import { findRetentions, type ManagedObject, type ObjectRetentionReason } from "../../../core/index.ts";
+import {
+  findKeptParts,
+  findRetentions,
+  type KeptParts,
+  type ManagedObject,
+  type ObjectRetentionReason,
+  type PlannedObjectChange,
+} from "../../../core/index.ts";
+import { nullValue } from "../../../values/value.ts";
 import { objectName, type PlannedInstance } from "../planned-instance.ts";
 
 /**
@@ -31,6 +39,42 @@ export function findSharedObjects(
   );
   return new Map(retentions.flatMap((one, i) => (one ? [[objectName(ending[i]!), one] as const] : [])));
 }
+
+/**
+ * Finds the changes that must keep parts of their previous objects for other instances.
+ * @param changes the deletions, followed by the instances in `staying`
+ * @returns the parts, indexed by {@link objectName}
+ */
+export function findSharedParts(
+  changes: readonly PlannedInstance[],
+  staying: readonly PlannedInstance[],
+): ReadonlyMap<string, KeptParts> {
+  const kept = findKeptParts(
+    changes,
+    (instance) => ({
+      ...toObjectChange(instance),
+      getStored: () => ({
+        ...toManagedObject(instance, instance.existing!.realNames),
+        planned: instance.existing!.object,
+      }),
+    }),
+    () => staying.map((one) => toManagedObject(one, one.realNames ?? one.existing?.realNames)),
+  );
+  return new Map([...kept].map(([instance, parts]) => [objectName(instance), parts]));
+}
+
+/** Converts an instance to the form of a change that all engines share. */
+export const toObjectChange = ({
+  type,
+  decision,
+  existing,
+  planned,
+}: PlannedInstance): PlannedObjectChange => ({
+  type: type.name,
+  decision,
+  before: existing?.object ?? nullValue(planned.type),
+  after: planned,
+});
 
 const toManagedObject = (
   { type, planned, decision, subject: { address, host } }: PlannedInstance,

@@ -4,6 +4,7 @@
  */
 
 import { splitResourceName } from "../../../compiler/index.ts";
+import type { KeptParts } from "../../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
@@ -39,6 +40,19 @@ export function retainedObjectWarnings(retained: readonly RetainedObject[]): rea
   const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
   return [...sameObjectWarnings(same), ...directories.map(retainedDirectoryWarning)];
 }
+
+/** Returns a warning if an update moves a step to another object and leaves the previous one to another step. */
+export const previousObjectWarning = (address: string, kept: KeptParts | undefined): readonly Diagnostic[] =>
+  kept?.retainedBy === undefined
+    ? []
+    : [
+        warningDiagnostic(
+          "object-not-deleted",
+          "Object will not be deleted from the host",
+          `${displayNameFromAddress(address)} now manages another object. Its previous object stays on the host, because ${displayNameFromAddress(kept.retainedBy)} also manages it. To replace the object, change both steps.`,
+          locationFromAddress(address),
+        ),
+      ];
 
 const displayNameFromAddress = (address: string): string => displayName(subjectFromAddress(address));
 

@@ -52,6 +52,7 @@ import {
   listPerUserFiles,
   warnAboutSharedFiles,
 } from "./additional-key-files.ts";
+import { claimKeyFile, claimKeys } from "./claims.ts";
 import {
   editKeys,
   findDeclaredEntries,
@@ -89,6 +90,8 @@ export const authorizedKeyKind = defineStep({
     members: keyMembers,
     provides: keyMembers.declared,
     createsContainer: createsFile,
+    claims: ({ settings }) => claimKeys(settings),
+    pathClaims: ({ settings, realNames }) => claimKeyFile(settings, realNames),
   },
   read: {
     query: keyFileFacts,

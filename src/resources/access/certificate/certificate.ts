@@ -42,6 +42,7 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { claimCertificate } from "./claims.ts";
 import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
 import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue-certificate.ts";
@@ -80,6 +81,7 @@ step "server" {
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
     reach: "paths",
+    claims: ({ settings, realNames }) => claimCertificate(settings, realNames),
   },
   read: {
     query: certificateFacts,

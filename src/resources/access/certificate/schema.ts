@@ -78,7 +78,7 @@ export type CertificateSettings = typeof certificateSettings;
 
 export const certificateSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "file", followsLinks: false })),
+    ...absolutePath(() => ({ fileType: "file", followsLinks: false, whole: {} })),
     inheritsHostValue: true,
   } as const,
   key_path: string({

@@ -81,7 +81,12 @@ export const groupKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     claims: ({ settings }) =>
-      claimAccount("group", { ...settings, listed: settings.members, isComplete: true }),
+      claimAccount("group", {
+        ...settings,
+        number: settings.gid,
+        listed: settings.members,
+        isComplete: true,
+      }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",

@@ -18,6 +18,7 @@ import {
   defineStep,
   definiteValue,
   errorAt,
+  hasUnknown,
   isSameSet,
   type Planned,
   refuseUnreadableFile,
@@ -25,6 +26,7 @@ import {
   subtractStrings,
 } from "../../framework/index.ts";
 import {
+  claimSshFileEntry,
   createLocator,
   editSshFile,
   expandHome,
@@ -65,6 +67,14 @@ export const knownHostKind = defineStep({
     },
     lock: sshFilesLock,
     createsContainer: createsFile,
+    pathClaims: ({ settings, realNames }) =>
+      hasUnknown([settings.key, settings.state])
+        ? []
+        : [
+            claimSshFileEntry(locate(settings), realNames, "key", (lines) =>
+              setHostKeys(lines, getHostName(settings), listDeclaredKeys(settings), false),
+            ),
+          ],
   },
   read: {
     query: sshFileFacts(locate),

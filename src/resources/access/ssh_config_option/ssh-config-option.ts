@@ -19,6 +19,7 @@ import {
   definiteValue,
   errorAt,
   type FactQuery,
+  hasUnknown,
   type Planned,
   persistentErrorAt,
   refuseUnreadableFile,
@@ -34,6 +35,7 @@ import {
   splitOptionValues,
 } from "../shared/openssh/config-line.ts";
 import {
+  claimSshFileEntry,
   createLocator,
   editSshFile,
   expandHome,
@@ -101,6 +103,10 @@ export const sshConfigOptionKind = defineStep({
     },
     lock: sshFilesLock,
     createsContainer: createsFile,
+    pathClaims: ({ settings, realNames }) =>
+      hasUnknown([settings.value, settings.state])
+        ? []
+        : [claimSshFileEntry(locate(settings), realNames, "value", (lines) => editLines(lines, settings))],
   },
   read: {
     query,

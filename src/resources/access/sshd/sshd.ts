@@ -23,6 +23,7 @@ import {
   unconfirmedChangeLock,
   wholeFile,
 } from "../../framework/index.ts";
+import { claimKeywords } from "./claims.ts";
 import {
   collectGlobalOptions,
   getDropInPath,
@@ -68,6 +69,7 @@ export const sshdKind = defineStep({
       collectGlobalOptions(withDropIn(new Map(), settings))
         .get("port")
         ?.map(({ value }) => value) ?? [],
+    claims: ({ settings }) => claimKeywords(settings),
   },
   read: {
     query: sshdFacts,

@@ -4,7 +4,7 @@
  */
 
 import { groupBy, type Script, script } from "../../framework/index.ts";
-import { parseOption } from "../shared/openssh/config-line.ts";
+import { type OpensshOption, parseOption } from "../shared/openssh/config-line.ts";
 import { mainFile, type SshdOptionWithLocation } from "./config.ts";
 
 /**
@@ -48,7 +48,7 @@ const aliases = new Map([
 ]);
 
 /** Matches the keywords whose values accumulate when they are repeated. */
-const repeatableKeywords =
+export const repeatableKeywords =
   /^(acceptenv|(allow|deny)(users|groups)|hostcertificate|hostkey|listenaddress|port)$/;
 
 /**
@@ -83,10 +83,11 @@ export function parseTrace(
 }
 
 /** Returns a key that is equal for options that compete for one value. Each subsystem has its own value. */
-const getOptionKey = ({ keyword, value }: SshdOptionWithLocation): string =>
+export const getOptionKey = ({ keyword, value }: OpensshOption): string =>
   keyword === "subsystem" ? `${keyword} ${value.split(/\s/)[0]}` : (aliases.get(keyword) ?? keyword);
 
-const normaliseValue = ({ value }: SshdOptionWithLocation): string =>
+/** Returns the value of an option in a form that is equal for all spellings of that value. */
+export const normaliseValue = ({ value }: OpensshOption): string =>
   value
     .replace(/\s+#.*|"/g, "")
     .replace(/\s+/g, " ")

@@ -54,7 +54,12 @@ export const userKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     claims: ({ settings }) =>
-      claimAccount("user", { ...settings, listed: settings.groups, isComplete: settings.append === false }),
+      claimAccount("user", {
+        ...settings,
+        number: settings.uid,
+        listed: settings.groups,
+        isComplete: settings.append === false,
+      }),
     lock: accountsLock,
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",

@@ -14,6 +14,7 @@
  */
 
 import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
+import { claimContainer } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operations.ts";
@@ -46,6 +47,7 @@ export const containerKind = defineStep({
         known("quadlet") === true ? { fileType: "file", followsLinks: true, whole: {} } : undefined,
     })),
     lock: ({ settings }) => `container ${settings.name}`,
+    claims: ({ settings }) => claimContainer(settings),
   },
   read: {
     query: containerFacts,

@@ -27,6 +27,7 @@ import {
   type Stored,
   string,
 } from "../../framework/index.ts";
+import { claimDropped, claimOnServer } from "../shared/claims.ts";
 import { defineSqlQuery, executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
@@ -143,6 +144,12 @@ export const mysqlDatabaseKind = defineStep({
       ({ name }) => name,
       ({ name }, { ignoresCase }) => (ignoresCase ? name.toLowerCase() : name),
     ),
+    claims: ({ settings, realNames }) =>
+      claimOnServer(
+        settings,
+        realNames,
+        settings.state === "absent" ? [claimDropped(`database:${settings.name}`)] : [],
+      ),
   },
   read: {
     query: databaseFacts,

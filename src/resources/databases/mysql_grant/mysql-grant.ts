@@ -15,12 +15,14 @@ import {
   definiteValue,
   errorAt,
   isSameSet,
+  knownStrings,
   type Operation,
   observedValues,
   type Planned,
   reportReadFailure,
   reportUnknownNames,
 } from "../../framework/index.ts";
+import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { getAccountHost, mysql, parseAccount, quoteAccount, quoteIdentifier } from "../shared/mysql.ts";
 import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../shared/privileges.ts";
@@ -63,6 +65,10 @@ export const mysqlGrantKind = defineStep({
       grantIdentity,
       (grant) => `${formatAccountName(grant)} on ${grant.database}.${grant.table}`,
     ),
+    claims: ({ settings, realNames }) =>
+      knownStrings(settings.privileges).length === 0
+        ? []
+        : claimOnServer(settings, realNames, claimExisting("account", [formatAccountName(settings)], "user")),
   },
   read: {
     query: grantFacts,

@@ -25,6 +25,7 @@ import {
   reportUnknownNames,
   warningAt,
 } from "../../framework/index.ts";
+import { claimDropped, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
 import {
@@ -71,6 +72,14 @@ export const mysqlUserKind = defineStep({
       ["name", "host"],
       (settings) => `${settings.name}@${getAccountHost(settings)}`,
     ),
+    claims: ({ settings, realNames }) =>
+      claimOnServer(
+        settings,
+        realNames,
+        settings.state === "absent"
+          ? [claimDropped(`account:${settings.name}@${getAccountHost({ host: String(settings.host) })}`)]
+          : [],
+      ),
   },
   read: {
     query: userFacts,

@@ -27,6 +27,7 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
+import { claimDropped, claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
@@ -79,7 +80,18 @@ export const postgresqlDatabaseKind = defineStep({
   }
 }`,
   settings: databaseSettings,
-  occupies: { id: createServerIdHooks<DatabaseSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
+  occupies: {
+    id: createServerIdHooks<DatabaseSettings>(["name"], ({ name }) => name),
+    lock: postgresqlLock,
+    claims: ({ settings, realNames }) =>
+      claimOnServer(
+        settings,
+        realNames,
+        settings.state === "absent"
+          ? [claimDropped(`database:${settings.name}`)]
+          : claimExisting("role", knownStrings([settings.owner]), "owner"),
+      ),
+  },
   read: {
     query: postgresqlFacts<DatabaseFacts, PostgresqlDatabaseQueryKey, Planned<DatabaseSettings>>(
       (settings) => knownSettings(settings, querySettings),

@@ -1,5 +1,6 @@
 /** @module Declares the claims of `postgresql_grant`, so that a grant on all tables is compared with a grant on one. */
 import { type Claim, knownStrings, type Planned, type RealNames } from "../../framework/index.ts";
+import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import type { GrantSettings } from "./schema.ts";
 
 /** The privileges that `ALL` includes on every supported server. PostgreSQL 17 adds MAINTAIN for tables. */
@@ -8,33 +9,51 @@ const allPrivileges = {
   sequence: ["SELECT", "UPDATE", "USAGE"],
 };
 
-/**
- * Returns the claims of a grant on tables or sequences. The server is named by its connection settings and, once it has
- * been read, also by its cluster ID, so that steps match however they connect.
- */
-export function claimGrant(
+/** Returns the claims of a grant: its privileges, and the role and the database that it needs. */
+export const claimGrant = (
   grant: Planned<GrantSettings>,
   realNames: RealNames | undefined,
-): readonly Claim[] {
-  const { role, database, schema, on, object, privileges, grant_option } = grant;
-  const type = (["table", "sequence"] as const).find((name) => on === name || on === `all_${name}s`);
-  if (type === undefined || !Array.isArray(privileges) || typeof grant_option !== "boolean") return [];
-  const names = knownStrings(privileges).map((name) => name.toUpperCase());
+): readonly Claim[] =>
+  claimOnServer(grant, realNames, [...claimRequirements(grant), ...claimPrivileges(grant)]);
+
+/** Returns the objects that must exist for a grant. A step that only revokes privileges can precede their removal. */
+const claimRequirements = ({
+  role,
+  creator,
+  database,
+  privileges,
+}: Planned<GrantSettings>): readonly Claim[] =>
+  knownStrings(privileges).length === 0
+    ? []
+    : [
+        ...claimExisting("role", [role], "role"),
+        ...claimExisting("role", knownStrings([creator]), "creator"),
+        ...claimExisting("database", [database], "database"),
+      ];
+
+function claimPrivileges(grant: Planned<GrantSettings>): readonly Claim[] {
+  const { role, database, schema, on, object, creator, privileges, grant_option } = grant;
+  if (!Array.isArray(privileges) || typeof grant_option !== "boolean") return [];
+  const names = knownStrings(privileges).map((name) => name.toUpperCase().replace(/^TEMP$/, "TEMPORARY"));
   if (names.length < privileges.length) return [];
+  const type = (["table", "sequence"] as const).find((name) => on === name || on === `all_${name}s`);
   const hasAll = names.some((name) => name.startsWith("ALL"));
-  const value = `${(hasAll ? allPrivileges[type] : [...new Set(names)].sort()).join()} ${grant_option}`;
-  const cluster = / on server (\S+)$/.exec(Object.values(realNames ?? {})[0] ?? "")?.[1];
-  const address = `${String(grant.login_host ?? "localhost")}:${String(grant.login_port ?? "default")}`;
-  return [address, ...(cluster === undefined ? [] : [cluster])].map((server): Claim => {
-    const grantee = role === "public" ? "PUBLIC" : role;
-    const key = [
-      `server:${server}`,
-      `database:${database}`,
-      `schema:${String(schema)}`,
-      `${type} grants to:${grantee}`,
-    ];
-    return on === type
-      ? { key: [...key, `${type}:${String(object)}`], value, setting: "privileges" }
-      : { key, value, scope: "recursive", setting: "privileges" };
-  });
+  const value = `${(hasAll && type ? allPrivileges[type] : [...new Set(names)].sort()).join()} ${grant_option}`;
+  const key = [
+    `database:${database}`,
+    ...(on === "database" ? [] : [`schema:${String(schema)}`]),
+    `${type ?? on} grants to:${role === "public" ? "PUBLIC" : role}`,
+  ];
+  const setting = "privileges";
+  if (on === type) return [{ key: [...key, `${type}:${String(object)}`], value, identifies: true, setting }];
+  if (type !== undefined) return [{ key, value, scope: "recursive", setting }];
+  // The meaning of ALL for the other objects depends on the server.
+  return [
+    {
+      key: on.startsWith("future_") ? [...key, `creator:${String(creator ?? "(the owner)")}`] : key,
+      ...(!hasAll && { value }),
+      identifies: true,
+      setting,
+    },
+  ];
 }

@@ -9,6 +9,8 @@ export interface GrantObjectSelector {
   readonly schema: string;
   readonly object: string | null;
   readonly creator: string | null;
+  /** The names that a grant on all tables or sequences leaves out. */
+  readonly excluded?: readonly string[];
 }
 
 export interface GrantObjectTypeDefinition {
@@ -58,7 +60,11 @@ function relationTargets(
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${buildSchemaOidQuery(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
   return {
-    all: catalogueTarget(aclType, "rel", target, from),
+    all: catalogueTarget(aclType, "rel", target, (grant) =>
+      [from(grant), ...(grant.excluded ?? []).map((name) => `relname <> ${quoteLiteral(name)}`)].join(
+        " AND ",
+      ),
+    ),
     one: {
       ...catalogueTarget(
         aclType,

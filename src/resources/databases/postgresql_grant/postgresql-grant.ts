@@ -22,6 +22,7 @@ import {
   isSameSet,
   knownSettings,
   knownStrings,
+  listSharedNames,
   type Operation,
   type PartialValues,
   type Planned,
@@ -45,7 +46,7 @@ import {
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
 import { claimGrant } from "./claims.ts";
-import { type GrantObjectTypeName, targets } from "./grant-object-types.ts";
+import { type GrantObjectSelector, type GrantObjectTypeName, targets } from "./grant-object-types.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
 /**
@@ -115,7 +116,12 @@ export const postgresqlGrantKind = defineStep({
   plan: { sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) } },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   // The step never grants database-wide defaults, so removing it does not revoke them.
-  delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [] }, { ...facts, inherited: [] }),
+  delete: ({ prior, facts, shared }) =>
+    changePrivileges(
+      { ...prior, privileges: [] },
+      { ...facts, inherited: [] },
+      ["table", "sequence"].flatMap((type) => listSharedNames(shared, type)),
+    ),
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {
@@ -143,7 +149,7 @@ const isPublic = ({ role }: Pick<GrantIdentity, "role">): boolean => role === "P
 const granteeOid = (grant: GrantIdentity): string =>
   isPublic(grant) ? "0" : `(SELECT oid FROM pg_roles WHERE rolname = ${quoteLiteral(grant.role)})`;
 
-const buildFromClause = (grant: GrantIdentity): string =>
+const buildFromClause = (grant: GrantIdentity & GrantObjectSelector): string =>
   `FROM (${targets[grant.on].objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
 
 const buildInheritedClause = (grant: GrantIdentity, defaults: string): string =>
@@ -268,7 +274,16 @@ function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonl
   return reportUnknownPrivileges(getDesiredPrivileges(grant, facts), facts.all);
 }
 
-function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
+/**
+ * Returns the operations that grant and revoke privileges until the role has the desired ones.
+ *
+ * @param excluded the names of the tables or sequences to leave unchanged
+ */
+function changePrivileges(
+  grant: Desired<GrantSettings>,
+  facts: GrantFacts,
+  excluded: readonly string[] = [],
+): readonly Operation[] {
   const { holdings = [], all = [] } = facts;
   const heldOnAll = all.filter((privilege) => holdings.every(({ held }) => held.includes(privilege)));
   const heldOnAny = all.filter((privilege) => holdings.some(({ held }) => held.includes(privilege)));
@@ -276,11 +291,12 @@ function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): rea
   const desired = privileges === ignored ? undefined : getDesiredPrivileges({ privileges }, facts);
   const [withGrantOption, differs] = [grant.grant_option, hasGrantOptionDrift(grant, facts)];
   const grantee = isPublic(grant) ? "PUBLIC" : quoteIdentifier(grant.role);
+  const from = buildFromClause({ ...grant, excluded });
   const onEach = (verb: string, privileges: readonly string[], end: string) =>
     privileges.length === 0
       ? []
       : [
-          `SELECT prefix || '${verb} ${privileges.join(", ")} ON ' || target || ${quoteLiteral(` ${end}`)} ${buildFromClause(grant)} \\gexec`,
+          `SELECT prefix || '${verb} ${privileges.join(", ")} ON ' || target || ${quoteLiteral(` ${end}`)} ${from} \\gexec`,
         ];
   const statements = [
     ...narrowDefaults(grant, grantee, desired ? subtractNames(facts.inherited ?? [], desired) : []),

@@ -28,6 +28,7 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
+import { claimDropped, claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
@@ -78,7 +79,18 @@ export const postgresqlRoleKind = defineStep({
   }
 }`,
   settings: roleSettings,
-  occupies: { id: createServerIdHooks<RoleSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
+  occupies: {
+    id: createServerIdHooks<RoleSettings>(["name"], ({ name }) => name),
+    lock: postgresqlLock,
+    claims: ({ settings, realNames }) =>
+      claimOnServer(
+        settings,
+        realNames,
+        settings.state === "absent"
+          ? [claimDropped(`role:${settings.name}`)]
+          : claimExisting("role", knownStrings(settings.member_of), "member_of"),
+      ),
+  },
   read: {
     query: postgresqlFacts<RoleFacts, PostgresqlRoleQueryKey, Planned<RoleSettings>>(
       (settings) => knownSettings(settings, querySettings),

@@ -17,6 +17,7 @@ import {
   at,
   buildAccountsScript,
   buildSectionsScript,
+  type Claim,
   type Config,
   type Diagnostic,
   defineStep,
@@ -24,6 +25,7 @@ import {
   type FactQuery,
   getFileText,
   isPlanRead,
+  knownEntries,
   nameImport,
   type PathQueryKey,
   type Plain,
@@ -93,6 +95,7 @@ export const limitsKind = defineStep({
     ],
     lock: file.lock,
     reach: "paths",
+    claims: ({ settings }) => claimLimits(settings),
   },
   read: {
     ...file.read,
@@ -163,6 +166,19 @@ function parseLimits(text: string): Pick<Settings<LimitsSettings>, "domain" | "s
     return matchingRows.length === 0 ? null : Object.fromEntries(matchingRows.map((row) => row.slice(2)));
   };
   return { domain, soft: limits("soft"), hard: limits("hard") };
+}
+
+/** Returns a claim for each limit. If two files set one limit for the same domain, pam_limits uses only the later one. */
+function claimLimits(settings: Planned<LimitsSettings>): readonly Claim[] {
+  const { domain } = settings;
+  if (typeof domain !== "string") return [];
+  return limitTypes.flatMap((type) =>
+    knownEntries(settings[type]).map(([item, value]) => ({
+      key: [`domain:${domain}`, `${type} limit:${item}`],
+      value: /^(?:infinity|unlimited)$/.test(value) ? "-1" : value,
+      setting: type,
+    })),
+  );
 }
 
 function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnostic[] {

@@ -13,6 +13,7 @@
 
 import {
   checkWrite,
+  claimSettings,
   computeSha256,
   defineStep,
   definiteValue,
@@ -20,6 +21,7 @@ import {
   errorAt,
   exactPrincipals,
   getFileText,
+  getPathKey,
   type ModifyRequest,
   type Operation,
   observeMetadata,
@@ -64,7 +66,19 @@ export const fragmentsKind = defineStep({
     isSet("parts") || isSet("directory")
       ? []
       : [errorAt("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    reach: "paths",
+    claims: ({ settings, realNames }) =>
+      claimSettings(getPathKey("assembled file", settings.path, realNames), {
+        parts: settings.parts,
+        directory: settings.directory,
+        pattern: settings.pattern,
+        header: settings.header,
+        separator: settings.separator,
+      }),
+  },
   read: {
     query: fragmentsQuery,
     followUp: hostPartsFollowUp,

@@ -12,6 +12,7 @@ import {
   type ApplyRequest,
   type CheckRequest,
   checkUnitsLeftRunning,
+  claimUnitState,
   type DeleteRequest,
   defineStep,
   definiteValue,
@@ -52,7 +53,17 @@ export const linkKind = defineStep({
 }`,
   settings: linkSettings,
   validate: checkHardLinkTarget,
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    reach: "paths",
+    claims({ settings: { path, target } }) {
+      const unit = /^\/etc\/systemd\/system\/([^/]+)$/.exec(path)?.[1];
+      return unit !== undefined && target === "/dev/null"
+        ? claimUnitState(unit, { masked: true }, "target")
+        : [];
+    },
+  },
   read: {
     query: linkQuery,
     absent: null,

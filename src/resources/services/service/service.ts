@@ -9,8 +9,10 @@
 
 import {
   at,
+  claimUnitState,
   defineStep,
   errorDiagnostic,
+  getUnitKey,
   nameImport,
   type PartialValues,
   type Problems,
@@ -18,6 +20,7 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { unitDirectory } from "../systemd_unit/facts.ts";
 import { errorDetails } from "./error-details.ts";
 import { isAlias, observeService, serviceFacts } from "./facts.ts";
 import { findServiceLockout } from "./lockout.ts";
@@ -47,6 +50,21 @@ export const serviceKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     removes: ({ settings: { name, running } }) => (running === false ? [runningServiceKey(name)] : []),
+    claims({ settings, realNames }) {
+      const name = realNames?.[settings.name] ?? settings.name;
+      return [
+        { key: [getUnitKey(name)], identifies: true, setting: "name" },
+        ...claimUnitState(name, settings),
+      ];
+    },
+    pathClaims({ settings, realNames }) {
+      if (settings.masked !== true) return [];
+      const name = realNames?.[settings.name] ?? settings.name;
+      const hasType = /\.(?:service|socket|timer|mount|automount|swap|target|path|slice)$/.test(name);
+      // A mask takes the place of the unit file (systemctl(1)).
+      const path = `${unitDirectory}/${name}${hasType ? "" : ".service"}`;
+      return [{ path, fileType: "link", leadsTo: "/dev/null", setting: "masked" }];
+    },
   },
   read: {
     query: serviceFacts,

@@ -9,6 +9,7 @@
 
 import {
   type ApplyRequest,
+  claimUnitState,
   type Diagnostic,
   defineStep,
   errorAt,
@@ -84,6 +85,7 @@ handler "restart" {
       { pattern: `${unitDirectory}/{name}.d/{drop_in}.conf`, occupies: wholeFile },
     ],
     lock: ({ settings }) => `${unitDirectory}/${fileName(settings)}`,
+    claims: ({ settings }) => claimUnitState(settings.name, settings),
   },
   read: {
     query: unitFacts((settings: Planned<UnitSettings>) => [settings.name, fileName(settings)]),

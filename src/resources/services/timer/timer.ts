@@ -12,6 +12,7 @@
 
 import {
   type ApplyRequest,
+  claimUnitState,
   type Desired,
   defineStep,
   driftedValues,
@@ -75,6 +76,12 @@ export const timerKind = defineStep({
       pattern: `${unitDirectory}/{name}.${type}`,
       occupies: wholeFile,
     })),
+    claims: ({ settings }) =>
+      claimUnitState(
+        unitNames(settings)[0],
+        { running: settings.enabled, enabled: settings.enabled },
+        "enabled",
+      ),
   },
   read: {
     query: unitFacts((settings: Planned<TimerSettings>) => [unitNames(settings)[0], ...unitNames(settings)]),

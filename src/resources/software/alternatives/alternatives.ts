@@ -27,6 +27,8 @@ import {
   nameImport,
   type Operation,
   type PartialValues,
+  type PathClaim,
+  type Planned,
   type PreconditionRequest,
   type Problems,
   type ReadRequest,
@@ -56,6 +58,7 @@ export const alternativesKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "packages",
     createsContainer: ({ facts }) => facts?.isRegistered === false,
+    pathClaims: ({ settings }) => claimLinks(settings),
   },
   read: {
     query: alternativesFacts,
@@ -69,6 +72,17 @@ export const alternativesKind = defineStep({
   import: nameImport,
   display: { removal: () => "returns to automatic mode" },
 });
+
+/** Returns the links that update-alternatives(1) maintains for a group. */
+function claimLinks({ name, path, link, followers }: Planned<AlternativesSettings>): readonly PathClaim[] {
+  const selection = `/etc/alternatives/${name}`;
+  const links = [
+    { path: selection, ...(typeof path === "string" && { leadsTo: path }), setting: "path" },
+    ...(typeof link === "string" ? [{ path: link, leadsTo: selection, setting: "link" }] : []),
+    ...knownEntries(followers).map(([follower]) => ({ path: follower, setting: "followers" })),
+  ];
+  return links.map((one) => ({ ...one, fileType: "link" }));
+}
 
 function readValues({
   settings,

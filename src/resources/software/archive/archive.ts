@@ -14,6 +14,7 @@
 import { createHash } from "node:crypto";
 import {
   type ApplyRequest,
+  claimSettings,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -21,6 +22,7 @@ import {
   describeEach,
   describeLaterEdits,
   errorAt,
+  getPathKey,
   knownEntries,
   listRevertedDrift,
   type ModifyRequest,
@@ -62,6 +64,21 @@ export const archiveKind = defineStep({
     },
     lock: pathLock,
     reach: "paths",
+    claims: ({ settings, realNames }) =>
+      claimSettings(
+        [...getPathKey("directory", settings.path, realNames), `archive:${String(settings.name ?? "")}`],
+        {
+          url: settings.url,
+          source: settings.source,
+          host_source: settings.host_source,
+          strip: settings.strip,
+          include: settings.include,
+          exclude: settings.exclude,
+          checksum: settings.checksum ?? undefined,
+          owner: settings.owner ?? undefined,
+          group: settings.group ?? undefined,
+        },
+      ),
   },
   read: {
     query: archiveFacts,

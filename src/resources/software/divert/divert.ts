@@ -38,6 +38,7 @@ import {
   type Stored,
   script,
   string,
+  Unknown,
 } from "../../framework/index.ts";
 import divertLibrary from "./divert.sh";
 
@@ -103,7 +104,7 @@ done </var/lib/dpkg/diversions || exit`,
   },
 };
 
-const targetPath = ({ path, to }: Stored<DivertSettings>): string =>
+const targetPath = ({ path, to }: Pick<Stored<DivertSettings>, "path" | "to">): string =>
   normalizeSlashes(to ?? `${normalizeSlashes(path)}.distrib`);
 
 export const divertKind = defineStep({
@@ -137,6 +138,14 @@ export const divertKind = defineStep({
       },
     ],
     lock: () => "packages",
+    claims({ settings: { path, to } }) {
+      if (to instanceof Unknown) return [];
+      const [from, target] = [normalizeSlashes(path), targetPath({ path, to })];
+      return [
+        { key: [`diversion:${from}`], value: target, setting: "to" },
+        { key: [`diversion target:${target}`], value: from, setting: "to" },
+      ];
+    },
   },
   read: {
     query: divertFacts,

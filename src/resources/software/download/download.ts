@@ -14,6 +14,7 @@ import {
   type ApplyRequest,
   adjustMetadata,
   checkWholeFile,
+  claimSettings,
   type Desired,
   defineStep,
   definiteValue,
@@ -24,6 +25,7 @@ import {
   type FailureCause,
   type FileFacts,
   findOutdatedFiles,
+  getPathKey,
   hasAnyChange,
   lines,
   type ModifyRequest,
@@ -62,7 +64,16 @@ export const downloadKind = defineStep({
   }
 }`,
   settings: downloadSettings,
-  occupies: { id: pathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: pathId,
+    lock: pathLock,
+    reach: "paths",
+    claims: ({ settings, realNames }) =>
+      claimSettings(getPathKey("download", settings.path, realNames), {
+        url: settings.url,
+        checksum: settings.checksum ?? undefined,
+      }),
+  },
   read: {
     ...wholeFileRead(refuse),
     values: ({ facts, settings }) =>

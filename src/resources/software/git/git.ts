@@ -13,6 +13,7 @@
 import {
   type ApplyRequest,
   at,
+  claimSettings,
   type DeleteRequest,
   type Desired,
   type Diagnostic,
@@ -24,6 +25,7 @@ import {
   didYouMean,
   enterDirectory,
   excerpt,
+  getPathKey,
   hasAnyChange,
   lines,
   listRevertedDrift,
@@ -86,7 +88,17 @@ export const gitKind = defineStep({
   }
 }`,
   settings: gitSettings,
-  occupies: { id: realPathId, lock: pathLock, reach: "paths" },
+  occupies: {
+    id: realPathId,
+    lock: pathLock,
+    reach: "paths",
+    claims: ({ settings, realNames }) =>
+      claimSettings(getPathKey("checkout", settings.path, realNames), {
+        ref: settings.ref,
+        submodules: settings.submodules,
+        owner: settings.owner ?? undefined,
+      }),
+  },
   read: {
     query: gitFacts,
     followUp: remoteReferences,

@@ -11,10 +11,12 @@
 
 import {
   type ApplyRequest,
+  claimSettings,
   type DeleteRequest,
   defineStep,
   describeEach,
   errorAt,
+  getPathKey,
   hasAnyChange,
   knownEntries,
   listRevertedDrift,
@@ -54,7 +56,18 @@ export const pythonEnvironmentKind = defineStep({
   }
 }`,
   settings: environmentSettings,
-  occupies: { id: realPathId, lock: pathLock },
+  occupies: {
+    id: realPathId,
+    lock: pathLock,
+    claims: ({ settings, realNames }) =>
+      claimSettings(getPathKey("virtual environment", settings.path, realNames), {
+        packages: settings.packages,
+        requirements_file: settings.requirements_file,
+        python: settings.python,
+        system_site_packages: settings.system_site_packages,
+        owner: settings.owner ?? undefined,
+      }),
+  },
   read: {
     query: environmentFacts,
     exists: ({ facts }) => exists(facts),

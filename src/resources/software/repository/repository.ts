@@ -12,6 +12,7 @@
 
 import {
   type ApplyRequest,
+  claimSettings,
   computeSha256,
   defineStep,
   definiteValue,
@@ -25,8 +26,10 @@ import {
   type Problems,
   planRenderedText,
   reportReadFailure,
+  type SettingReader,
   type Stored,
   type ValidateRequest,
+  wholeFile,
 } from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlatSuite } from "./formats.ts";
@@ -38,6 +41,14 @@ const placeholders = { name: "{name}", key_name: "{key_name}" };
 const pathPatterns = new Set(
   [...formats.values()].flatMap((format) => [format.path(placeholders), format.keyPath(placeholders)]),
 );
+
+const keyPatterns = new Set([...formats.values()].map((format) => format.keyPath(placeholders)));
+
+/** Describes the path of the signing key. A repository without a key leaves that path to other steps. */
+const occupiesKeyFile = (known: SettingReader<"key" | "key_url">) =>
+  (known("key") ?? known("key_url") ?? null) === null
+    ? ({ fileType: "nothing", followsLinks: true } as const)
+    : wholeFile(known);
 
 export const repositoryKind = defineStep({
   name: "repository",
@@ -59,10 +70,22 @@ export const repositoryKind = defineStep({
     // yet.
     paths: [...pathPatterns].map((pattern) => ({
       pattern,
-      occupies: () => ({ fileType: "nothing", followsLinks: true }),
+      occupies: keyPatterns.has(pattern) ? occupiesKeyFile : wholeFile,
     })),
     lock: () => "packages",
     createsContainer: ({ facts }) => facts?.keySha256 === null,
+    claims: ({ settings }) =>
+      claimSettings([`repository:${settings.name}`], {
+        url: settings.url,
+        suites: settings.suites,
+        components: settings.components,
+        architectures: settings.architectures,
+        trusted: settings.trusted,
+        options: settings.options,
+        key: settings.key,
+        key_url: settings.key_url,
+        key_name: settings.key_name,
+      }),
   },
   read: {
     query: repositoryFacts,

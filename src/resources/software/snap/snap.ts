@@ -12,6 +12,7 @@ import {
   type Desired,
   defineStep,
   knownEntries,
+  listSharedNames,
   missingProgramError,
   nameImport,
   type Operation,
@@ -38,7 +39,16 @@ export const snapKind = defineStep({
   }
 }`,
   settings: snapSettings,
-  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "snap" },
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: () => "snap",
+    claims: ({ settings: { name, options } }) =>
+      knownEntries(options).map(([option, value]) => ({
+        key: [`snap:${name}`, `option:${option}`],
+        value,
+        setting: "options",
+      })),
+  },
   read: {
     query: snapFacts,
     isPresent: ({ facts }) => facts.installed !== undefined,
@@ -47,7 +57,8 @@ export const snapKind = defineStep({
   },
   preconditions: ({ planned, facts }) =>
     facts.hasSnap || planned.state !== "present" ? [] : [missingProgramError("name", "snapd")],
-  apply: ({ desired, facts, prior }) => buildOperations(desired, facts, prior),
+  apply: ({ desired, facts, prior, shared }) =>
+    buildOperations(desired, facts, prior && withoutOptions(prior, listSharedNames(shared, "option"))),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
   removal: { keepsByDefault: true },
@@ -70,6 +81,12 @@ function readOption({ configuration }: InstalledSnap, key: string, wanted: strin
   if (isDeepStrictEqual(value ?? null, parseOptionValue(wanted))) return wanted;
   return typeof value === "string" ? value : JSON.stringify(value);
 }
+
+/** Drops options from the prior state, so that an update does not unset them. */
+const withoutOptions = (prior: Stored<SnapSettings>, names: readonly string[]): Stored<SnapSettings> => ({
+  ...prior,
+  options: Object.fromEntries(knownEntries(prior.options).filter(([name]) => !names.includes(name))),
+});
 
 function parseOptionValue(text: string): unknown {
   try {

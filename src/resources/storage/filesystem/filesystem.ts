@@ -32,7 +32,12 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
-import { type BlockDeviceProbeResult, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
+import {
+  type BlockDeviceProbeResult,
+  claimDeviceContent,
+  requireBlank,
+  requireTrustedPath,
+} from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type FilesystemFacts, filesystemFacts } from "./facts.ts";
@@ -62,6 +67,8 @@ export const filesystemKind = defineStorageStep(
       // Record the UUID of any existing file system, so that applying a saved plan fails if the device has changed.
       // This also matters without reformatting, because adopting a file system may change its label.
       displaces: ({ facts: { device } }) => (device.state === "used" ? [device.uuid] : []),
+      claims: ({ settings: { device, type } }) =>
+        typeof type === "string" ? [claimDeviceContent(device, type, "type")] : [],
     },
     read: {
       query: filesystemFacts,

@@ -32,7 +32,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
-import { formatSize } from "../shared/block-devices.ts";
+import { claimDeviceContent, formatSize } from "../shared/block-devices.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";
@@ -52,7 +52,12 @@ export const lvmKind = defineStorageStep(
   }
 }`,
     settings: lvmSettings,
-    occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "lvm" },
+    occupies: {
+      id: { from: ["name"], format: ({ settings }) => settings.name },
+      lock: () => "lvm",
+      claims: ({ settings: { name, devices } }) =>
+        knownStrings(devices).map((device) => claimDeviceContent(device, `volume group ${name}`, "devices")),
+    },
     read: {
       query: lvmFacts,
       exists: ({ facts, settings }) => facts.groups.has(settings.name),

@@ -6,6 +6,7 @@ import {
   getFileText,
   memoizeParser,
   type Operation,
+  type PathClaim,
   parseFstab,
   parseFstabEntry,
   quickScript,
@@ -29,6 +30,11 @@ export const fstabEntries = memoizeParser((fstab: TextFile) => parseFstab(getFil
 const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): string =>
   [...[source, path, type, options.join(",") || "defaults"].map(escapeField), dump, pass].join(" ");
 
+const lineIs = (test: (entry: FstabEntry) => boolean) => (line: string) => {
+  const parsed = parseFstabEntry(line);
+  return parsed !== undefined && test(parsed);
+};
+
 /**
  * Returns the operations that replace the selected fstab entries with a single entry.
  *
@@ -43,14 +49,31 @@ export function writeFstab(
   entry: FstabEntry | undefined,
 ): readonly Operation[] {
   if (entry === undefined && !fstabEntries(fstab).some(selects)) return [];
-  const lineIs = (test: typeof selects) => (line: string) => {
-    const parsed = parseFstabEntry(line);
-    return parsed !== undefined && test(parsed);
-  };
   const isBelow = lineIs(({ path }) => path.startsWith(`${entry?.path}/`));
   const content = withEntry(fstab, lineIs(selects), entry && formatEntry(entry), isBelow);
   return [...writeText(fstab, content, systemFile(fstabPath)), regenerateUnits];
 }
+
+/**
+ * Returns the requirement that fstab has an entry.
+ *
+ * @param selects matches the entries for the same mount point or swap area
+ * @param isCurrent checks whether a selected entry has the step's settings
+ */
+export const claimFstabEntry = (
+  entry: FstabEntry,
+  selects: (found: FstabEntry) => boolean,
+  isCurrent: (found: FstabEntry) => boolean,
+): PathClaim => ({
+  path: fstabPath,
+  setting: "path",
+  edit(content) {
+    const found = parseFstab(String(content)).filter(selects);
+    return found.length > 0 && found.every(isCurrent)
+      ? content
+      : withEntry({ content }, lineIs(selects), formatEntry(entry));
+  },
+});
 
 /**
  * Returns an operation that warns if a device that is about to be erased is still listed in fstab, whether by path,

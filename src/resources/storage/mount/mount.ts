@@ -35,6 +35,7 @@ import {
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { findBootError, findEntryError } from "./boot-check.ts";
+import { claimMountEntry, claimMountUnit } from "./claims.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import {
@@ -69,6 +70,8 @@ export const mountKind = defineStorageStep(
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
       createsContainer: ({ facts }) => facts !== undefined && facts.live === undefined,
+      claims: ({ settings }) => claimMountUnit(settings),
+      pathClaims: ({ settings }) => claimMountEntry(settings),
     },
     read: {
       query: mountFacts,

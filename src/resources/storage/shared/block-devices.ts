@@ -8,8 +8,10 @@
  */
 
 import {
+  type Claim,
   enterParent,
   exitOnRefusal,
+  normalizeSlashes,
   parseUnitProperties,
   raw,
   type Script,
@@ -130,3 +132,10 @@ export function formatSize(bytes: number): string {
   const power = bytes === 0 ? 0 : units.findLastIndex((_, i) => bytes % 1024 ** i === 0);
   return `${bytes / 1024 ** power}${units[power]}`;
 }
+
+/** Returns the claim that a device holds one kind of content, such as `ext4` or `swap`. */
+export const claimDeviceContent = (device: string, content: string, setting: string): Claim => ({
+  key: [`device:${normalizeSlashes(device)}`, "content:"],
+  value: content,
+  setting,
+});

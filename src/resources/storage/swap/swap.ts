@@ -8,12 +8,17 @@
  * Reported in ansible/ansible#26036, #30090.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import {
   type Diagnostic,
   driftedValues,
   errorAt,
+  type FstabEntry,
   fstabPath,
+  normalizeSlashes,
   type PartialValues,
+  type PathClaim,
+  type Planned,
   type Problems,
   pathId,
   pathImport,
@@ -22,7 +27,8 @@ import {
   sharedFile,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { formatSize } from "../shared/block-devices.ts";
+import { claimFstabEntry } from "../mount/fstab.ts";
+import { claimDeviceContent, formatSize } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
@@ -47,6 +53,8 @@ export const swapKind = defineStorageStep(
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
       createsContainer: ({ facts }) => facts?.device.state === "missing",
+      claims: ({ settings }) => [claimDeviceContent(settings.path, "swap", "path")],
+      pathClaims: ({ settings }) => claimSwapEntry(settings),
     },
     read: {
       query: swapFacts,
@@ -108,4 +116,18 @@ function findPreconditionError({
   return device.isFile
     ? refuse("already exists and is not a swap file. Remove the file, or choose another path")
     : undefined;
+}
+
+function claimSwapEntry({ path, active, priority }: Planned<SwapSettings>): readonly PathClaim[] {
+  if (typeof active !== "boolean" || typeof priority !== "number") return [];
+  const source = normalizeSlashes(path);
+  const options = [...(active ? [] : ["noauto"]), ...(priority < 0 ? [] : [`pri=${priority}`])];
+  // An entry that names the area by UUID or label may be for this device, which only the host can determine.
+  const selects = (found: FstabEntry) =>
+    found.type === "swap" && (found.source === source || /^\w+=/.test(found.source));
+  const isCurrent = (found: FstabEntry) =>
+    found.source !== source || isDeepStrictEqual(parseSwapOptions(found), { active, priority });
+  return [
+    claimFstabEntry({ source, path: "none", type: "swap", options, dump: 0, pass: 0 }, selects, isCurrent),
+  ];
 }

@@ -30,11 +30,13 @@ import {
   redactPrivateText,
   removeText,
   reportReadFailure,
+  type SettingReader,
   type Stored,
   script,
   sharedFile,
   slowScript,
   systemFile,
+  wholeFile,
   writeText,
 } from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
@@ -64,7 +66,13 @@ export const apparmorProfileKind = defineStep({
   settings: profileSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: `${policyDirectory}/{name}`, occupies: sharedFile }],
+    paths: [
+      {
+        pattern: `${policyDirectory}/{name}`,
+        occupies: (known: SettingReader<"content">) =>
+          (typeof known("content") === "string" ? wholeFile : sharedFile)(known),
+      },
+    ],
     lock: ({ settings }) => policyPath(settings),
   },
   read: {

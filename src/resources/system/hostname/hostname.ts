@@ -85,6 +85,8 @@ export const hostnameKind = defineStep({
     id: { from: [], format: () => "hostname" },
     paths: [{ pattern: path, occupies: wholeFile }],
     lock: () => path,
+    claims: ({ settings: { name } }) =>
+      typeof name === "string" ? [{ key: ["host name:"], value: name, setting: "name" }] : [],
   },
   read: {
     query: hostnameFacts,

@@ -28,6 +28,9 @@ export interface LocaleFacts {
 }
 
 const [debianSettings, systemdSettings] = ["/etc/default/locale", "/etc/locale.conf"];
+
+/** The files that can hold the default locale. */
+export const settingsPaths = [debianSettings, systemdSettings];
 const supportedPath = "/usr/share/i18n/SUPPORTED";
 
 export const localeFacts = defineSystemQuery<LocaleFacts, string, { readonly name: string }>({

@@ -12,6 +12,8 @@
 import {
   type ApplyRequest,
   bool,
+  type Claim,
+  claimSettings,
   type DeleteRequest,
   defineStep,
   didYouMean,
@@ -21,7 +23,10 @@ import {
   nameImport,
   type Operation,
   onRemove,
+  type PathClaim,
+  type Planned,
   type Problems,
+  readShellVariable,
   reportReadFailure,
   script,
   slowScript,
@@ -32,7 +37,7 @@ import {
   withShellVariable,
   writeText,
 } from "../../framework/index.ts";
-import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
+import { type LocaleFacts, listPath, localeFacts, settingsPaths } from "./facts.ts";
 import { charmapName, definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
 
 type LocaleSettings = typeof localeSettings;
@@ -70,6 +75,8 @@ export const localeKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => listPath,
     createsContainer: ({ facts }) => facts?.available === false,
+    claims: ({ settings }) => claimLocale(settings),
+    pathClaims: ({ settings }) => claimDefaultEntry(settings),
   },
   read: {
     query: localeFacts,
@@ -85,6 +92,30 @@ export const localeKind = defineStep({
   delete: removeLocale,
   import: nameImport,
 });
+
+/** Returns the claims of a locale. A host has one default locale, and a name has several spellings. */
+function claimLocale({ name, default: isDefault }: Planned<LocaleSettings>): readonly Claim[] {
+  const key = [`locale:${normalizeLocale(name)}`];
+  return [
+    { key, identifies: true, setting: "name" },
+    ...claimSettings(key, { default: isDefault ?? undefined }),
+    ...(isDefault === true
+      ? [{ key: ["default locale:"], value: normalizeLocale(name), setting: "default" }]
+      : []),
+  ];
+}
+
+/** Returns the entry of a default locale in each file that can hold it. */
+const claimDefaultEntry = ({ name, default: isDefault }: Planned<LocaleSettings>): readonly PathClaim[] =>
+  (isDefault === true ? settingsPaths : []).map((path) => ({
+    path,
+    fileType: "nothing",
+    setting: "default",
+    edit: (content) =>
+      normalizeLocale(readShellVariable({ content }, "LANG") ?? "") === normalizeLocale(name)
+        ? content
+        : withShellVariable({ content }, "LANG", name),
+  }));
 
 /**
  * Returns the locale name and character map to pass to localedef. Returns undefined if the locale is not in the host's

@@ -13,6 +13,7 @@ import {
   type ApplyRequest,
   type ApplyResult,
   type BatchPredictRequest,
+  type Claim,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -23,6 +24,8 @@ import {
   markPersistentIfMisspelled,
   type Operation,
   type PartialValues,
+  type PathClaim,
+  type Planned,
   type Problems,
   predictFile,
   quickScript,
@@ -65,6 +68,8 @@ export const sysctlKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
     paths: [{ pattern: "/etc/sysctl.d/{file}", occupies: sharedFile }],
     lock: ({ settings }) => configPath(settings),
+    claims: ({ settings }) => claimAliasedValue(settings),
+    pathClaims: ({ settings }) => claimAssignment(settings),
   },
   read: {
     query: sysctlFacts,
@@ -98,6 +103,32 @@ export const sysctlKind = defineStep({
     result: recordEffectiveValue,
   },
 });
+
+/** The values that the kernel exposes under several names, by parameter (ip-sysctl.rst, sysctl/kernel.rst). */
+const aliasedValues = new Map([
+  ["net.ipv4.ip_forward", "IPv4 forwarding:"],
+  ["net.ipv4.conf.all.forwarding", "IPv4 forwarding:"],
+  ["kernel.hostname", "host name:"],
+]);
+
+function claimAliasedValue({ name, value }: Planned<SysctlSettings>): readonly Claim[] {
+  const key = aliasedValues.get(dottedName(name));
+  return key === undefined || typeof value !== "string"
+    ? []
+    : [{ key: [key], value: normalizeValue(value), setting: "value" }];
+}
+
+function claimAssignment({ name, value, file }: Planned<SysctlSettings>): readonly PathClaim[] {
+  if (typeof value !== "string" || typeof file !== "string") return [];
+  const isEntry = matchesAssignment(dottedName(name));
+  const edit = (content: Buffer) => {
+    const stored = parseAssignment(String(content).split("\n").findLast(isEntry) ?? "")?.[1];
+    return stored !== undefined && normalizeValue(stored) === normalizeValue(value)
+      ? content
+      : withEntry({ content }, isEntry, `${dottedName(name)} = ${value.trim()}`);
+  };
+  return [{ path: configPath({ file }), edit, setting: "value" }];
+}
 
 function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {
   const isEdited = !diff.isIgnored("value") && diff.get("value") !== diff.lastApplied("value");

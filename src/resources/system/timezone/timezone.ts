@@ -52,7 +52,28 @@ export const timezoneKind = defineStep({
   }
 }`,
   settings: timezoneSettings,
-  occupies: { id: { from: [], format: () => "timezone" }, lock: () => "/etc/localtime" },
+  occupies: {
+    id: { from: [], format: () => "timezone" },
+    lock: () => "/etc/localtime",
+    pathClaims: ({ settings: { name } }) =>
+      typeof name === "string"
+        ? [
+            {
+              path: "/etc/localtime",
+              fileType: "link",
+              leadsTo: `${zoneDirectory}/${name}`,
+              setting: "name",
+            },
+            {
+              path: "/etc/timezone",
+              // The step keeps this file up to date, but does not create it.
+              fileType: "nothing",
+              edit: (content) => (String(content).trim() === name ? content : Buffer.from(`${name}\n`)),
+              setting: "name",
+            },
+          ]
+        : [],
+  },
   read: {
     query: timezoneFacts,
     values: ({ settings, facts }) =>

@@ -10,6 +10,8 @@ import {
 interface AccountMemberships {
   readonly name: string;
   readonly state: MaybeUnknown<"present" | "absent">;
+  /** The UID or GID. Null means that the host assigns it. */
+  readonly number: MaybeUnknown<number> | null;
   /** The groups of a user, or the members of a group. Null means that the step does not manage them. */
   readonly listed: MaybeUnknown<readonly MaybeUnknown<string>[]> | null;
   /** Whether the step removes all other memberships. */
@@ -27,10 +29,17 @@ export function claimAccount(type: "user" | "group", account: AccountMemberships
   const { name, listed, isComplete } = account;
   const key = [`${type}:${name}`];
   if (isDesiredAbsent(account)) return [{ key, value: null, setting: "state" }];
-  if (mayBeDesiredAbsent(account) || !Array.isArray(listed)) return [];
+  if (mayBeDesiredAbsent(account)) return [];
+  const id = type === "user" ? "uid" : "gid";
+  const numbered =
+    typeof account.number === "number"
+      ? [{ key: [`${id}:${account.number}`], value: name, setting: id }]
+      : [];
+  if (!Array.isArray(listed)) return numbered;
   const setting = type === "user" ? "groups" : "members";
   const known = knownStrings(listed);
   return [
+    ...numbered,
     ...(isComplete && known.length === listed.length ? [{ key, scope: "exclusive", setting } as const] : []),
     ...known.flatMap((other) =>
       type === "user" ? claimMembership(name, other, setting) : claimMembership(other, name, setting),

@@ -19,11 +19,13 @@ import {
   maxContentsResponseBytes,
   newLine,
   type Operation,
+  type PathClaim,
   parseRecords,
   parseTextFile,
   printablePath,
   printTextFileFunction,
   type ReadResult,
+  type RealNames,
   raw,
   removeExtraSlashes,
   type Script,
@@ -33,6 +35,7 @@ import {
   string,
   type TextFile,
   type TextLine,
+  withRealNames,
   writeRemainder,
   writeText,
 } from "../../../framework/index.ts";
@@ -101,6 +104,27 @@ export const splitHomeLocation = (location: string): readonly string[] | undefin
 export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
+/**
+ * Returns the requirement that an OpenSSH file has a step's entry. Until the host has reported a user's home directory,
+ * its conventional path is assumed.
+ *
+ * @param location the result of a {@link SshFileLocator}
+ */
+export function claimSshFileEntry(
+  location: string,
+  realNames: RealNames | undefined,
+  setting: string,
+  edit: (lines: readonly TextLine[]) => readonly TextLine[],
+): PathClaim {
+  const path = realNames?.[location] ?? location;
+  return {
+    path: expandHome(path),
+    ...(splitHomeLocation(path) && { fileType: "nothing" }),
+    setting,
+    edit: (content) => joinLines(edit(splitLines(content))),
+  };
+}
+
 /** The definitions of the shell functions that read an OpenSSH file. */
 export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFileLibrary)]);
 
@@ -116,7 +140,9 @@ export function buildSshFileQuery(location: string): Script {
 }
 
 export const parseSshFile = (record: Sections, location: string): ReadResult<OpensshFileFacts> =>
-  splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, removeExtraSlashes(location));
+  splitHomeLocation(location)
+    ? parseHomeFile(record, location)
+    : parseFile(record, removeExtraSlashes(location));
 
 export const sshFileFacts = (
   locate: SshFileLocator,
@@ -129,11 +155,12 @@ export const sshFileFacts = (
     parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
 });
 
-function parseHomeFile(record: Sections): ReadResult<OpensshFileFacts> {
+function parseHomeFile(record: Sections, location: string): ReadResult<OpensshFileFacts> {
   if (record.has("failed"))
     return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
   const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
-  if (path !== undefined) return parseFile(record, path, { account: { owner, group } });
+  if (path !== undefined)
+    return withRealNames(parseFile(record, path, { account: { owner, group } }), { [location]: path });
   const missingHome = record.get("missing");
   return {
     state: "present",
