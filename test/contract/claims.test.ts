@@ -1,0 +1,50 @@
+/** Checks that every step kind declares the host objects that it manages, so that two steps on one are compared (G1). */
+import { describe, expect, test } from "vitest";
+import { kinds } from "../../src/resources/index.ts";
+import { contracts } from "./kinds.ts";
+
+/** The kinds that manage no object. `command` is not among them, because it declares the path in `creates`. */
+const withoutObject: Readonly<Record<string, string>> = {
+  assert: "It only evaluates a condition.",
+  custom_facts: "It only reads the host.",
+  facts: "It only reads the host.",
+  reboot: "A reboot is an event and leaves no object.",
+  wait_for: "It only reads the host.",
+};
+
+/** The kinds whose ID is their only claim. Steps with the same ID are compared by their observed settings. */
+const claimedById: Readonly<Record<string, string>> = {
+  container_network: "Only this kind creates the networks of an engine.",
+  container_volume: "Only this kind creates the volumes of an engine.",
+  custom: "The user names the object, and its scripts can do anything.",
+  debconf: "Only this kind writes the debconf database, in which a question has one name.",
+  firewall_rule: "The ID is the normalised port, protocol, source and zone.",
+  flatpak: "Only this kind installs applications, and an application has one ID.",
+  http_request: "The URL is the only known name of the remote object.",
+  package: "Each package of a list is an ID of its own, in the host's spelling.",
+  selinux: "Only this kind writes the policy store, and the ID names the boolean, port or file pattern.",
+};
+
+const steps = [...kinds.values()].filter((kind) => kind.role === "step");
+
+describe.each(steps)("the step $name", (kind) => {
+  test("declares claims or paths, or has a reason for not doing so", () => {
+    const { attributes, paths = [] } = kind.schema;
+    const known = (name: string) => contracts.get(kind.type)!.valid[name] ?? null;
+    const declares =
+      kind.claims !== undefined ||
+      kind.pathClaims !== undefined ||
+      [...Object.values(attributes), ...paths].some(({ occupies }) => occupies?.(known) !== undefined);
+    expect(declares).toBe(!(kind.name in withoutObject || kind.name in claimedById));
+  });
+});
+
+test.each(Object.keys(claimedById))("%s has an identity and observed settings to compare", (name) => {
+  const attributes = Object.values(kinds.get(`conn3x_${name}`)!.schema.attributes);
+  expect(attributes.some(({ identity }) => identity)).toBe(true);
+  expect(attributes.some(({ observed }) => observed)).toBe(true);
+});
+
+test.each(Object.keys(withoutObject))("%s has nothing to remove", (name) => {
+  expect(kinds.get(`conn3x_${name}`)!.schema.attributes.on_remove).toBeUndefined();
+});
