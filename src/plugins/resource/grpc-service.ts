@@ -17,7 +17,7 @@ export type PluginJsonValue = {
 /** The action names, indexed by the values of the `Action` enum in `proto/resource.proto`. */
 export const actions = [undefined, "none", "update", "replace"] as const;
 
-export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import"] as const;
+export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import", "Claims"] as const;
 export type OptionalPluginMethod = (typeof optionalMethods)[number];
 
 /**
@@ -36,4 +36,5 @@ export const service = {
   changed: createMethod(Resource.method.changed, "refuse"),
   planCheck: createMethod(Resource.method.planCheck, "refuse"),
   import: createMethod(Resource.method.import, "refuse"),
+  claims: createMethod(Resource.method.claims, "refuse"),
 };

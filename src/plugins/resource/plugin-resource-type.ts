@@ -5,6 +5,7 @@
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { GrpcRequestSender } from "../program/grpc-method-call.ts";
 import { createOperationHooks } from "./apply-and-delete-hooks.ts";
+import { createClaimsHook } from "./claims-hook.ts";
 import { createCaller } from "./client.ts";
 import { service } from "./grpc-service.ts";
 import { createPlanningHooks } from "./planning-hooks.ts";
@@ -37,6 +38,7 @@ export function createProgramKind(program: string, send: GrpcRequestSender): Kin
       `Either the plug-in ${program} did not make all of the planned changes, or another process is changing the same object on the host.`,
     ...(exclusive && { exclusive }),
     ...reading,
+    ...createClaimsHook(call, declaration),
     ...createPlanningHooks(call, declaration),
     ...createOperationHooks(call, declaration, reading.exists),
   };
