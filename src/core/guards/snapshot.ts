@@ -41,7 +41,7 @@ export function buildSnapshot(
       functions,
       raw("c3x_failed=0"),
       ...callAll("restore", "c3x_failed=1"),
-      raw("[ $c3x_failed = 0 ]"),
+      raw('[ "$c3x_failed" = 0 ]'),
     ]),
   };
 }
