@@ -54,6 +54,9 @@ const moreBreakingSteps: readonly Row[] = [
     { path: "/etc/passwd", regexp: "(?m)^(deploy:.*:)/bin/.*$", replacement: "${1}/bin/false" },
     lockout,
   ],
+  ["line", { path: "/home/deploy/.bashrc", line: "exit", insert_before: "BOF", create: true }, lockout],
+  ["permissions", { path: "/usr/sbin/sshd", mode: "0644" }, lockout],
+  ["permissions", { path: "/home", mode: "0700" }, lockout],
   ["file", { path: "/etc/nologin", content: "closed\n" }, lockout],
   ["line", { path: "/etc/pam.d/sshd", line: "account required pam_deny.so" }, unverified],
   ["limits", { name: "a", domain: "deploy", hard: { nonewprivs: "1" } }, lockout],
@@ -69,7 +72,7 @@ describeLab("guards on the objects that a login needs", () => {
   const { lab, host, ssh, apply, made, settled, driver, problem, planProblems } = createKindFixture();
   const sh = async (text: string) => (await host().must(text)).trim();
   const guardedPaths =
-    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/systemd/system/ssh* /usr/bin/sudo /home/deploy /run/conn3x-trial /tmp/conn3x*";
+    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/systemd/system/ssh* /usr/bin/sudo /usr/sbin/sshd /home /run/conn3x-trial /tmp/conn3x*";
   const snapshot = () =>
     sh(
       `find ${guardedPaths} ! -name '*-' ! -empty -printf '%p %y %m %u:%g %l\\n' -type f -exec cksum {} + 2>/dev/null | sort`,
@@ -116,6 +119,7 @@ describeLab("guards on the objects that a login needs", () => {
     ["file", { path: "/etc/sudoers.d/other", content: "plain ALL=(ALL) ALL\n", mode: "0440" }],
     ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 nofail 0 2" }],
     ["directory", { path: "/home/deploy", mode: "0700" }],
+    ["line", { path: "/home/deploy/.bashrc", line: "alias l=ls" }],
     ["line", { path: "/etc/pam.d/su", line: "auth required pam_wheel.so" }],
   ])("applies and removes %s %j without a warning", async (kind, settings) => {
     expect(await planCodes(kind, settings)).toEqual([]);
@@ -189,6 +193,7 @@ describeLab("guards on the objects that a login needs", () => {
         content: "table inet a { chain b { type filter hook input priority 0; policy drop; }; }\n",
       },
     ],
+    ["file", { path: "/etc/default/dropbear", content: "DROPBEAR_PORT=2\n" }],
     ["line", { path: "/etc/crypttab", line: "data /dev/missing none", create: true }],
     ["mount", { path: "/home", source: "tmpfs", type: "tmpfs" }],
   ])("a plan warns about %s %j, which an apply cannot test", async (kind, settings) => {

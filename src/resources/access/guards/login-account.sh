@@ -5,6 +5,13 @@ if [ -z "$c3x_uid" ]; then c3x_section account-problem missing; else
     */nologin | */false | */true) c3x_section account-problem shell ;;
     *) [ -x "${c3x_shell:-/bin/sh}" ] || c3x_section account-problem shell ;;
   esac
+  # sshd runs every command through the login shell, which first reads files such as .bashrc. Those files belong to the user,
+  # so the test runs only if it can drop its privileges, and it passes on no file descriptor.
+  if [ "$(c3x_as_login id -u)" = "$c3x_uid" ]; then
+    c3x_as_login env -i HOME="$c3x_home" USER="$c3x_login" PATH=/usr/bin:/bin SSH_CLIENT='192.0.2.1 0 22' \
+      timeout -s KILL 10 "${c3x_shell:-/bin/sh}" -c 'exit 42' </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+    [ $? = 42 ] || c3x_section account-problem startup
+  fi
   if [ "$c3x_uid" != 0 ] && { [ -e /etc/nologin ] || [ -e /run/nologin ]; }; then c3x_section account-problem nologin; fi
 fi
 # The fields of shadow(5) after the hash control the expiry of the password and the account.

@@ -6,13 +6,35 @@ import inspectAccount from "./login-account.sh";
 const problems = new Map([
   ["missing", "that user does not exist"],
   ["shell", "the shell of that user is missing or does not allow logins"],
+  ["startup", "the shell of that user exits before it runs a command, for example because of a startup file"],
   ["nologin", "a nologin file blocks the logins of all users except root"],
 ]);
 
-/** The guard of the login user's account. Other guards report the loss of a group that grants SSH or sudo access. */
+const accountFiles = [
+  "/etc/passwd",
+  "/etc/shadow",
+  "/etc/group",
+  "/etc/nsswitch.conf",
+  "/etc/nologin",
+  "/run/nologin",
+];
+/** The usual shells, and the system-wide files that they read for a command from sshd. See bash(1) and zsh(1). */
+const shellFiles = [
+  "/bin/sh",
+  "/bin/bash",
+  "/usr/bin/sh",
+  "/usr/bin/bash",
+  "/etc/bash.bashrc",
+  "/etc/zsh/zshenv",
+];
+
+/** The guard of the login user's account and shell. Other guards report the loss of a group that grants SSH or sudo access. */
 export const loginAccountGuard: Guard = {
   subject: "the account of the login user",
-  paths: ["/etc/passwd", "/etc/shadow", "/etc/group", "/etc/nsswitch.conf", "/etc/nologin", "/run/nologin"],
+  paths: [...accountFiles, ...shellFiles],
+  discover: raw(
+    `[ -z "$c3x_home" ] || printf '%s\\n' "$c3x_shell" "$c3x_home/.bashrc" "$c3x_home/.zshenv" | c3x_guard`,
+  ),
   protects: "login",
   inspect: raw(inspectAccount),
   compare(change) {

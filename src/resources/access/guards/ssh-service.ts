@@ -13,6 +13,8 @@ const bootLinks = units.map(
 /** Debian's unit does not start sshd while this file exists. */
 const disablingFile = "/etc/ssh/sshd_not_to_be_run";
 
+const program = "/usr/sbin/sshd";
+
 /** Matches the lines of a unit that cannot prevent sshd from starting or from accepting connections. */
 const harmlessLine =
   /^\s*(?:\[\w+\]\s*$|(?:Description|Documentation|After|Wants|Restart\w*|StartLimit\w+|Nice|OOM\w+|CPUWeight|IOWeight)\s*=)/;
@@ -20,13 +22,20 @@ const harmlessLine =
 /** The guard of the SSH server's service. */
 export const sshServiceGuard: Guard = {
   subject: "the service of the SSH server",
-  paths: [...unitFiles.flatMap((file) => [file, `${file}.d`]), ...optionFiles, ...bootLinks, disablingFile],
+  paths: [
+    ...unitFiles.flatMap((file) => [file, `${file}.d`]),
+    ...optionFiles,
+    ...bootLinks,
+    disablingFile,
+    program,
+  ],
   protects: "login",
   inspect: script`c3x_print_settings ssh-units ${optionFiles}
 for c3x_unit in ${unitFiles}; do
   c3x_print_settings ssh-units "$c3x_unit" "$c3x_unit".d/*.conf
   if [ -c "$c3x_unit" ] || { [ -f "$c3x_unit" ] && [ ! -s "$c3x_unit" ]; }; then c3x_section ssh-disabled "$c3x_unit"; fi
 done
+[ -x ${program} ] || c3x_section ssh-disabled ${program}
 [ ! -e ${disablingFile} ] || c3x_section ssh-disabled ${disablingFile}
 for c3x_unit in ${bootLinks}; do [ ! -L "$c3x_unit" ] || c3x_section ssh-enabled; done`,
   compare(change) {

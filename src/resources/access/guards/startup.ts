@@ -41,8 +41,15 @@ const bootGuard = watchFiles("the boot configuration", "stop the next boot", [
   "/etc/kernel/cmdline",
   "/etc/inittab",
   "/etc/systemd/system/default.target",
+  "/etc/ld.so.preload",
   "/boot",
 ]);
+
+const dropbearGuard = watchFiles(
+  "the options or host keys of Dropbear",
+  "block logins after its next start",
+  ["/etc/dropbear", "/etc/default/dropbear", "/etc/conf.d/dropbear"],
+);
 
 const rulesetFiles = [
   "/etc/nftables.conf",
@@ -77,5 +84,5 @@ const firewallGuard: Guard = {
   },
 };
 
-/** The guards of the network, boot and firewall configuration. */
-export const startupGuards: readonly Guard[] = [networkGuard, bootGuard, firewallGuard];
+/** The guards of the network, boot, Dropbear and firewall configuration. */
+export const startupGuards: readonly Guard[] = [networkGuard, bootGuard, dropbearGuard, firewallGuard];
