@@ -23,6 +23,7 @@ import { planRuleEdit } from "./edit.ts";
 import type { FirewallFacts } from "./facts.ts";
 import {
   type FirewallRule,
+  findCoveringRule,
   findEffectiveRule,
   formatMatch,
   hasRule,
@@ -107,7 +108,8 @@ export function checkRulePlan({
 }: CheckRequest<FirewallRuleSettings, FirewallFacts | null>): Problems {
   if (!isRuleKnown(planned)) return [];
   const lockout = context === undefined ? [] : warnAboutLoginPort(planned, facts, context, prior);
-  if (isDesiredAbsent(planned)) return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts), ...lockout];
+  if (isDesiredAbsent(planned))
+    return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts, context), ...lockout];
   return [
     ...(facts === null
       ? [firewallNotFoundError(planned)]
@@ -116,8 +118,17 @@ export function checkRulePlan({
   ];
 }
 
-function warnIfPortStaysOpen(rule: FirewallRule, facts: FirewallFacts | null): readonly Diagnostic[] {
-  if (facts === null || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
+function warnIfPortStaysOpen(
+  rule: FirewallRule,
+  facts: FirewallFacts | null,
+  context?: PlanContext,
+): readonly Diagnostic[] {
+  if (facts === null || rule.action !== "allow") return [];
+  const { stored, implied } = facts.firewall;
+  const remaining = stored.filter(
+    (one) => formatMatch(one) !== formatMatch(rule) && !context?.removals.named.has(formatMatch(one)),
+  );
+  if (findCoveringRule([...remaining, ...implied], rule)?.action !== "allow") return [];
   const detail = `${facts.backend} also allows ${formatMatch(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
   return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }

@@ -8,11 +8,30 @@ import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
 import { firewalld } from "./firewalld.ts";
 import { nftables } from "./nftables.ts";
-import { findEffectiveRule, formatRule, parseRuleSettings, ruleFromSettings } from "./rule.ts";
+import {
+  findCoveringRule,
+  findEffectiveRule,
+  formatRule,
+  parseRuleSettings,
+  ruleFromSettings,
+} from "./rule.ts";
 import { ufw } from "./ufw.ts";
 
 const rule = (text: string) => ruleFromSettings(parseRuleSettings(text));
 const toSections = (sections: Record<string, readonly string[]>) => parseSections(encodeResponse(sections));
+
+test.each([
+  ["8000-8100", "8080", true],
+  ["8000-8100", "8050-8200", false],
+  ["53", "53/udp", false],
+  ["22", "22 from 10.0.0.0/8", true],
+  ["22 from 10.0.0.0/8", "22", false],
+  ["22", "all from 10.0.0.0/8", false],
+  ["all from 10.0.0.0/8", "22 from 10.1.0.0/16", true],
+  ["all from 10.0.0.0/16", "22 from 10.0.0.0/8", false],
+])("the rule %s matches all the traffic of %s: %s", (outer, inner, covers) => {
+  expect(findCoveringRule([rule(outer)], rule(inner)) !== undefined).toBe(covers);
+});
 
 test.each([
   [22, "192.0.2.1", "allow 22/tcp"],

@@ -107,14 +107,35 @@ export function getPrecedence({ action, port, source }: FirewallRule): number {
 export const sortByPrecedence = (rules: readonly FirewallRule[]): readonly FirewallRule[] =>
   rules.toSorted((a, b) => getPrecedence(b) - getPrecedence(a) || (formatRule(a) < formatRule(b) ? -1 : 1));
 
-function isInNetwork(source: string, client: string): boolean {
-  const [network, address] = [parseNetwork(source), parseIpAddress(client)];
+function parsePortRange(port: string): readonly [first: number, last: number] {
+  const [first = 0, last = first] = port.split("-").map(Number);
+  return [first, last];
+}
+
+function coversPorts(outer: FirewallRule, inner: FirewallRule): boolean {
+  if (outer.port === undefined) return true;
+  if (inner.port === undefined || inner.protocol !== outer.protocol) return false;
+  const [first, last] = parsePortRange(outer.port);
+  return parsePortRange(inner.port).every((port) => first <= port && port <= last);
+}
+
+function coversSource(outer: FirewallRule, inner: FirewallRule): boolean {
+  if (outer.source === undefined) return true;
+  const [wide, narrow] = [parseNetwork(outer.source), parseNetwork(inner.source ?? "")];
   return (
-    network !== undefined &&
-    network.bits === address?.bits &&
-    network.value >> network.hostBits === address.value >> network.hostBits
+    wide !== undefined &&
+    wide.bits === narrow?.bits &&
+    wide.prefix <= narrow.prefix &&
+    wide.value >> wide.hostBits === narrow.value >> wide.hostBits
   );
 }
+
+/** Returns the rule with the highest precedence among those that match all the traffic that `inner` matches. */
+export const findCoveringRule = (
+  rules: readonly FirewallRule[],
+  inner: FirewallRule,
+): FirewallRule | undefined =>
+  sortByPrecedence(rules).find((outer) => coversPorts(outer, inner) && coversSource(outer, inner));
 
 /**
  * Returns the rule that determines whether a TCP connection is accepted, or undefined if no rule matches.
@@ -126,13 +147,7 @@ export function findEffectiveRule(
   port: number,
   client: string | undefined,
 ): FirewallRule | undefined {
-  return sortByPrecedence(rules).find((rule) => {
-    const [first = 0, last = first] = rule.port?.split("-").map(Number) ?? [];
-    const matchesPort = rule.port === undefined || (rule.protocol === "tcp" && first <= port && port <= last);
-    return (
-      matchesPort && (rule.source === undefined || (client !== undefined && isInNetwork(rule.source, client)))
-    );
-  });
+  return findCoveringRule(rules, { action: "allow", port: String(port), protocol: "tcp", source: client });
 }
 
 /** Maps netfilter verdicts, such as `drop`, to values of the `action` setting, such as `deny`. */
