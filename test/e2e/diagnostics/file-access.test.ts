@@ -1,0 +1,57 @@
+/** Triggers the diagnostic codes of ACL entries, file capabilities and certificates. */
+import { beforeAll } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { unpackScript } from "../software/software-fixture.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+describeLab("diagnostic codes of ACLs, capabilities and certificates", () => {
+  const lab = labHosts(1);
+  const triggers = defineDiagnosticCases(lab);
+  beforeAll(() => lab.hosts[0].must(unpackScript("acl libcap2-bin openssl")));
+
+  const readable = (path: string, entry: string) => `path = "${path}"; entry = "${entry}"; permissions = "r"`;
+  triggers("acl", "missing-argument", {
+    settings: 'path = "/srv"; entry = "user:plain"',
+    detail: '"permissions" is required',
+  });
+  triggers("acl", "acl-entry-not-removable", {
+    settings: 'path = "/srv"; entry = "default:other"; state = "absent"',
+    detail: "Every default ACL must have entries",
+  });
+  triggers("acl", "file-not-found", {
+    settings: readable("/srv/missing", "user:plain"),
+    detail: "/srv/missing does not exist",
+  });
+  triggers("acl", "unknown-user", {
+    settings: readable("/srv", "user:alice"),
+    detail: "The user alice does not exist",
+  });
+  triggers("acl", "unknown-group", {
+    settings: readable("/srv", "group:team"),
+    detail: "The group team does not exist",
+  });
+  triggers("acl", "not-a-directory", {
+    settings: readable("/etc/issue", "default:user:plain"),
+    detail: "/etc/issue is not a directory",
+  });
+
+  triggers("capabilities", "file-not-found", {
+    settings: 'path = "/srv/missing"; capabilities = ["cap_net_raw"]',
+    detail: "/srv/missing does not exist",
+  });
+
+  const site = 'common_name = "example.com"; key_path = "/srv/site.key"';
+  triggers("certificate", "conflicting-settings", {
+    settings: `${site}; path = "/srv/site.key"`,
+    detail: "must be in a separate file",
+  });
+  triggers("certificate", "file-contains-private-key", {
+    setUp: "openssl genpkey -algorithm ed25519 -out /srv/combined.pem",
+    settings: `${site}; path = "/srv/combined.pem"`,
+    detail: "/srv/combined.pem contains a private key",
+  });
+  triggers("certificate", "invalid-certificate-authority", {
+    settings: `${site}; path = "/srv/site.pem"; ca_path = "/srv/ca.pem"; ca_key_path = "/srv/ca.key"`,
+    detail: "/srv/ca.pem on the host is missing",
+  });
+});

@@ -1,0 +1,66 @@
+/** Triggers the diagnostic codes of firewall rules. */
+import { beforeAll, describe } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { installScript } from "../software/software-fixture.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+describeLab("diagnostic codes of firewall rules", () => {
+  const lab = labHosts(1);
+  const triggers = defineDiagnosticCases(lab);
+
+  triggers("firewall_rule", "missing-argument", {
+    settings: 'protocol = "udp"; source = "10.0.0.0/8"',
+    detail: '"protocol" requires "port"',
+  });
+  triggers("firewall_rule", "firewall-rule-allows-everything", {
+    settings: 'action = "allow"',
+    detail: "neither a port nor a source",
+  });
+  triggers("firewall_rule", "conflicting-settings", {
+    settings: 'port = "80"; backend = "ufw"; zone = "public"',
+    detail: "Only firewalld has zones",
+  });
+  triggers("firewall_rule", "firewall-not-found", {
+    settings: 'port = "80"; backend = "firewalld"',
+    detail: "firewalld is not running",
+  });
+  triggers("firewall_rule", "host-read-failed", {
+    login: "plain",
+    settings: 'port = "80"',
+    detail: "only root can read the firewall",
+  });
+
+  describe("with nftables and ufw", { tags: ["exhaustive"] }, () => {
+    beforeAll(() => lab.hosts[0].must(installScript("nftables ufw")), 300_000);
+    const nftables = 'backend = "nftables"';
+
+    triggers("firewall_rule", "firewall-rule-ineffective", {
+      settings: 'port = "80"; backend = "ufw"',
+      detail: "ufw is disabled on the host",
+    });
+    triggers("firewall_rule", "port-remains-open", {
+      when: "a port range contains the port",
+      setUp: "ufw allow 8000:8100/tcp",
+      settings: 'port = "8080"; backend = "ufw"; state = "absent"',
+      detail: "ufw also allows",
+    });
+    triggers("firewall_rule", "port-remains-open", {
+      when: "a rate limit allows the port",
+      setUp: "ufw limit 2222/tcp",
+      settings: 'port = "2222"; backend = "ufw"; state = "absent"',
+      detail: "ufw also allows 2222/tcp",
+    });
+    triggers("firewall_rule", "login-access-removed", {
+      settings: `port = "22"; action = "deny"; ${nftables}`,
+      detail: "Conn3x logs in on port 22",
+    });
+    const watched = `port = "80"; ${nftables}`;
+    triggers("firewall_rule", "setting-changed-on-host", {
+      earlier: watched,
+      drift: "nft flush table inet conn3x",
+      // The drift block belongs to the step, so the settings close the block of the kind first.
+      settings: `${watched}; }; drift {; mode = "warn"`,
+      detail: "missing from the live ruleset",
+    });
+  });
+});
