@@ -1,5 +1,6 @@
 /** Tests kernel modules and AppArmor profiles on a real kernel. */
 import { describe, expect, test } from "vitest";
+import { defineDiagnosticCases } from "../e2e/diagnostics/diagnostic-cases.ts";
 import { labContractSuite } from "../e2e/lab-contract.ts";
 import { setUpSystemTestsOn } from "../e2e/system/system-fixture.ts";
 import { describeVm, reserveVm } from "../support/lab/vm/for-tests.ts";
@@ -7,6 +8,39 @@ import { describeVm, reserveVm } from "../support/lab/vm/for-tests.ts";
 describeVm("kernel", () => {
   const { lab, must, cat, settled, driver, apply, again, problem, planText, applyText, removed, imported } =
     setUpSystemTestsOn(reserveVm());
+
+  describe("diagnostic codes", () => {
+    const triggers = defineDiagnosticCases(lab);
+
+    triggers("kernel_module", "unknown-kernel-module", {
+      settings: 'name = "nf-conntrak"',
+      detail: 'Did you mean "nf_conntrack"',
+    });
+    triggers("kernel_module", "kernel-module-built-in", {
+      settings: 'name = "tcp_cubic"; options = { beta = "700" }',
+      detail: "tcp_cubic is built into the running kernel",
+    });
+    triggers("kernel_module", "kernel-module-overridden", {
+      setUp: "echo blacklist tcp_bbr >/etc/modprobe.d/vendor.conf",
+      settings: 'name = "tcp_bbr"',
+      detail: "prevents tcp_bbr from being loaded at boot",
+      cleanUp: "rm /etc/modprobe.d/vendor.conf",
+    });
+    triggers("kernel_module", "kernel-module-required-at-boot", {
+      setUp: "echo '/dev/sda1 /boot/efi vfat defaults 0 1' >>/etc/fstab",
+      settings: 'name = "vfat"; state = "blocked"',
+      detail: 'required to mount "/boot/efi"',
+      cleanUp: "sed -i '$d' /etc/fstab",
+    });
+    triggers("apparmor_profile", "unknown-apparmor-profile", {
+      settings: 'name = "lsb-release"',
+      detail: 'Did you mean "lsb_release"',
+    });
+    triggers("apparmor_profile", "apparmor-profile-not-enforceable", {
+      settings: 'name = "app"; content = "profile app flags=(complain) {\\n}\\n"; mode = "enforce"',
+      detail: 'the policy sets the "complain" flag',
+    });
+  });
 
   describe("kernel_module", () => {
     test("the plan suggests the closest name", async () => {

@@ -1,5 +1,6 @@
 /** Tests SELinux with Debian's reference policy. */
 import { describe, expect, test } from "vitest";
+import { defineDiagnosticCases } from "../e2e/diagnostics/diagnostic-cases.ts";
 import { labContractSuite } from "../e2e/lab-contract.ts";
 import { setUpSystemTestsOn } from "../e2e/system/system-fixture.ts";
 import { describeVm, reserveVm } from "../support/lab/vm/for-tests.ts";
@@ -10,6 +11,13 @@ describeVm("SELinux", () => {
   );
 
   describe("selinux", () => {
+    const triggers = defineDiagnosticCases(lab);
+
+    triggers("selinux", "unknown-selinux-boolean", {
+      settings: 'boolean = "http_use_nfs"; enabled = true',
+      detail: 'Did you mean "httpd_use_nfs"',
+    });
+
     test("the plan suggests the closest name", async () => {
       expect(await planText("selinux", { boolean: "http_use_nfs", enabled: true })).toMatch(
         /^error: .*Did you mean "httpd_use_nfs"/,
