@@ -8,21 +8,6 @@ const unit = "[Service]\\nExecStart=/bin/sleep infinity\\n";
 const installUnit = (name: string) =>
   `printf '${unit}' >/lib/systemd/system/${name}.service; systemctl daemon-reload`;
 
-/** Renders a handler that reloads the service, and a step that notifies it. */
-const reload = (name: string) => `step "config" {
-  file {
-    path    = "/srv/config"
-    content = "a"
-  }
-  notify = [handler.reload]
-}
-handler "reload" {
-  service {
-    name   = "${name}"
-    action = "reload"
-  }
-}`;
-
 /** Hides the directory by which programs detect systemd, so that the host appears to use SysV init. */
 const withoutSystemd = { setUp: "mount -t tmpfs none /run/systemd", cleanUp: "umount /run/systemd" };
 
@@ -91,7 +76,7 @@ describeLab("diagnostic codes of services", () => {
 
   triggers("service_action", "service-reload-unsupported", {
     setUp: "systemctl start lab-worker",
-    before: reload("lab-worker"),
+    settings: 'name = "lab-worker"; action = "reload"',
     detail: "lab-worker does not support reloading",
   });
 
