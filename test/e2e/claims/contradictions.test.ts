@@ -140,6 +140,11 @@ const cases: readonly Case[] = [
     hostname,
     ["sysctl", 'name = "kernel.hostname"; value = "other"'],
   ],
+  [
+    "a swap file and a file",
+    ["swap", 'path = "/swapfile"; size = "16M"'],
+    ["file", 'path = "/swapfile"; content = ""'],
+  ],
   vary("the host name", "hostname", "", 'name = "a"', 'name = "b"'),
   vary("the time zone", "timezone", "", 'name = "Etc/UTC"', 'name = "Europe/Berlin"'),
   vary(
