@@ -151,6 +151,8 @@ export interface Decision {
   readonly besides?: readonly string[];
   /** Set if creating or updating the object needs no operation on the host as the plan found it. */
   readonly needsNoOperation?: true;
+  /** Set if an update to another object needs no operation, provided that another step declares the previous object. */
+  readonly needsNoOperationIfShared?: true;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
   /**

@@ -127,3 +127,14 @@ test("writes an adopted line again if the same run removed it for a step with an
   await apply(step("b", "line", `path = "${at("f")}"\nline = "port 1"\nregexp = "^port"`));
   expect(readFileSync(at("f"), "utf8")).toBe("port 1\n");
 });
+
+test("plans no work and no handler if two steps exchange their lines", async () => {
+  const line = (name: string, text: string) =>
+    step(name, "line", `path = "${at("f")}"\ncreate = true\nline = "${text}"`, "notify = [handler.log]");
+  const handler = `handler "log" {\ncommand {\nrun = "echo ran >>${at("log")}"\n}\n}`;
+  await apply(line("a", "one") + line("b", "two") + handler);
+  const { plan } = await embedded.apply(line("a", "two") + line("b", "one") + handler);
+  expect(plan.changes.map(({ decision }) => decision.isIdle)).toEqual([true, true, true]);
+  expect(readFileSync(at("f"), "utf8")).toBe("one\ntwo\n");
+  expect(readFileSync(at("log"), "utf8")).toBe("ran\n");
+});

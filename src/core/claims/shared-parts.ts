@@ -73,9 +73,12 @@ const overlaps = (stored: ManagedObject, planned: ManagedObject | undefined): bo
   planned !== undefined &&
   possibleIdentities(planned).some((name) => possibleIdentities(stored).includes(name));
 
-/** Drops the file diffs of an update that keeps its previous object, because they show that object being replaced. */
+/**
+ * Adjusts an update that leaves its previous object to another step. Its file diffs are dropped, because they show that
+ * object being replaced.
+ */
 export function withKeptParts(decision: Decision, kept: KeptParts | undefined): Decision {
   if (!kept?.shared.isWhole) return decision;
   const { fileDiffs: _, ...rest } = decision;
-  return rest;
+  return { ...rest, ...(rest.needsNoOperationIfShared && { needsNoOperation: true }) };
 }

@@ -6,6 +6,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
@@ -26,6 +27,8 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
   readonly config: Value;
   readonly prior: Value;
   readonly priorPrivate: Uint8Array;
+  /** The parts of the prior object that are assumed to be declared by other steps. */
+  readonly shared?: SharedParts;
 }
 
 /**
@@ -35,7 +38,7 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
 export async function forecastOperations(
   context: ProviderContext,
   kind: AnyStepImplementation,
-  { planned, decision, config, prior, priorPrivate }: ForecastInput,
+  { planned, decision, config, prior, priorPrivate, shared }: ForecastInput,
   found: ReadResult<unknown>,
 ): Promise<readonly Operation[] | undefined> {
   if (kind.program !== undefined || found === notKnownYet || !isWhollyKnown(config)) return undefined;
@@ -47,6 +50,7 @@ export async function forecastOperations(
     planned,
     config,
     plannedPrivate: priorPrivate,
+    shared,
     update: { changes: decision.edits, dependencies: [], sensitivePaths: [] },
   });
   return (await decideOperations(work, found)).operations;

@@ -33,6 +33,8 @@ export interface PlanCheckResult {
   readonly facts?: unknown;
   /** Whether the checked create, update or removal needs no operation on the host as it is now. */
   readonly needsNoOperation?: boolean;
+  /** See `Decision.needsNoOperationIfShared`. */
+  readonly needsNoOperationIfShared?: boolean;
   readonly deferredErrors?: readonly DeferredError[];
   /** Whether the host was unreachable. */
   readonly unseen?: boolean;

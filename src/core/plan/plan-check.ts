@@ -132,8 +132,12 @@ export async function checkPlan(
       ...own,
       ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
     ];
-    const operations = readsHost(kind)
-      ? await forecastOperations(context, kind, { planned, decision, config, prior, priorPrivate }, found)
+    const change = { planned, decision, config, prior, priorPrivate };
+    const operations = readsHost(kind) ? await forecastOperations(context, kind, change, found) : undefined;
+    const leavesObject =
+      decision.action === "update" && !isNew && stored?.id !== object.id && operations?.length;
+    const ifShared = leavesObject
+      ? await forecastOperations(context, kind, { ...change, shared: { isWhole: true, keys: [] } }, found)
       : undefined;
     const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
     // A kind that only manages paths reports the same problems whether or not other steps change the host.
@@ -146,6 +150,7 @@ export async function checkPlan(
       diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
       // The step that delivers a file applies the later edits, which are not among its own operations.
       needsNoOperation: operations?.length === 0 && !hasLaterEdits(prior, planned),
+      needsNoOperationIfShared: ifShared?.length === 0,
       deferredErrors: object.when instanceof Unknown ? [] : [...expected, ...unmet],
       ...getSideEffects(kind, found, object, removals, changes),
       ...(found.state === "present" && { facts: found.facts }),

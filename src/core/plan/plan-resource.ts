@@ -91,6 +91,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
         ...(besides.length === 0 ? {} : { besides }),
         ...(checkResult.needsNoOperation && { needsNoOperation: true }),
+        ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
         ...(removalResult?.needsNoOperation && { removesNothing: true }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...getKeepDecision(kind, request, decision),

@@ -311,16 +311,21 @@ async function requestPlans(
  * `create_before_destroy` and changed dependencies.
  */
 function buildDecision(
-  { first }: ProviderPlanResponses,
+  { first, final }: ProviderPlanResponses,
   { loaded, refreshed, replacing }: InstanceToPlan,
   existing: RefreshedInstance | undefined,
   dependencies: readonly DependencyChange[],
 ): Decision {
   const forced = existing && forcedReplacement(existing, replacing);
-  const decision = { ...first.decision, ...chooseAction(first, existing, refreshed, forced) };
+  const { needsNoOperation: _, ...decision } = {
+    ...first.decision,
+    ...chooseAction(first, existing, refreshed, forced),
+  };
   const { action } = decision;
   return {
     ...decision,
+    // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
+    ...(final.decision.needsNoOperation && { needsNoOperation: true }),
     ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),
     ...(dependencies.length === 0 || action === "none" ? {} : { dependencies }),
   };

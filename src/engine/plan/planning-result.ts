@@ -89,8 +89,15 @@ export function assemblePlan(
     (instance) => removesObject(toObjectChange(instance)) !== "no",
   );
   const shared = findSharedObjects(ending, configured, findUnselectedObjects(planning, ending));
-  const markIdle = applyForecasts([...deletions, ...configured], shared, problems);
-  const [deletes, others] = [deletions.map(markIdle), configured.map(markIdle)];
+  const keptParts = findSharedParts([...deletions, ...configured], configured);
+  const getKeptParts = (instance: PlannedInstance) =>
+    keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
+  const adjusted = configured.map((instance) => {
+    const decision = withKeptParts(instance.decision, getKeptParts(instance));
+    return decision === instance.decision ? instance : { ...instance, decision };
+  });
+  const markIdle = applyForecasts([...deletions, ...adjusted], shared, problems);
+  const [deletes, others] = [deletions.map(markIdle), adjusted.map(markIdle)];
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));
     const { subject, decision } = instance;
@@ -99,9 +106,6 @@ export function assemblePlan(
       : [{ ...retention, address: subject.address, action: decision.action }];
   });
   for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
-  const keptParts = findSharedParts([...deletes, ...others], others);
-  const getKeptParts = (instance: PlannedInstance) =>
-    keptParts.size === 0 ? undefined : keptParts.get(objectName(instance));
   problems.reportAll(others.flatMap((one) => previousObjectWarning(one.subject.address, getKeptParts(one))));
   const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");
   const dependants = findDependantsOfReplaced(others);
@@ -114,10 +118,6 @@ export function assemblePlan(
     changes: hideSensitiveFileDiffs(
       [...deletes, ...others]
         .map((instance) => keepIfShared(instance, shared))
-        .map((instance) => ({
-          ...instance,
-          decision: withKeptParts(instance.decision, getKeptParts(instance)),
-        }))
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
     ),
