@@ -16,7 +16,7 @@ import { applyResource } from "./apply/apply-resource.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
-import { recordStoredProvenance } from "./claims/provenance.ts";
+import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
@@ -82,6 +82,8 @@ export interface ProviderOptions {
   readonly lacksSensitivePaths?: boolean;
   /** See {@link ProviderContext.sharesOwnership}. Defaults to false. */
   readonly sharesOwnership?: boolean;
+  /** See {@link ProviderContext.seesAllInstances}. Defaults to false. */
+  readonly seesAllInstances?: boolean;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -93,6 +95,7 @@ export function createProvider({
   problems = [],
   lacksSensitivePaths = false,
   sharesOwnership = false,
+  seesAllInstances = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -109,6 +112,7 @@ export function createProvider({
     hashes: createSlowHasher(),
     plannedChanges,
     sharesOwnership,
+    seesAllInstances,
     objects: createWrittenObjects(names),
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
@@ -199,7 +203,7 @@ export function createProvider({
     },
     recordUnplanned(request, planned) {
       recordPlannedMembers(context, getKind(request.type), request, planned);
-      recordStoredProvenance(context, getKind(request.type), request);
+      recordPlannedProvenance(context, getKind(request.type), request, planned);
     },
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);

@@ -48,6 +48,11 @@ export interface ProviderContext {
    * keeps an object while another instance declares it, which plain OpenTofu and Terraform cannot do.
    */
   readonly sharesOwnership: boolean;
+  /**
+   * Whether the engine passes every instance to the provider before it applies a change, including those that a
+   * targeted run or a saved plan does not plan again. Only the embedded engine does.
+   */
+  readonly seesAllInstances: boolean;
   readonly objects: WrittenObjectTracker;
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;

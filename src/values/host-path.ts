@@ -6,3 +6,7 @@ export const removeExtraSlashes = (path: string): string => path.replace(/\/(?=\
 /** Checks whether a normalised absolute path is the given directory or lies below it. */
 export const isWithin = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
+
+/** Returns a normalised absolute path and its ancestors below the root directory, starting with the outermost one. */
+export const withAncestors = (path: string): readonly string[] =>
+  [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));

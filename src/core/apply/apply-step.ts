@@ -11,6 +11,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
+import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
@@ -186,7 +187,7 @@ export async function buildStepResponse(
     return {
       state,
       private: encodePrivate(kind.schema, {
-        ...recorded,
+        ...withDirectories(work, state, before, recorded),
         secrets,
         claimed,
         exact: after.exact,
@@ -220,7 +221,13 @@ export async function buildStepFailure(
     return partialUpdateResponse(kind, request, failure);
   const data = buildPrivateData(work, before);
   return data.existedBefore === false && (mayStillBeRunning(error) || (await mayExistOnHost(work)))
-    ? partialCreateResponse(context, kind, request, data, failure)
+    ? partialCreateResponse(
+        context,
+        kind,
+        request,
+        withDirectories(work, request.planned, before, data),
+        failure,
+      )
     : failure;
 }
 
@@ -245,6 +252,27 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
   const own = { ...data, holderMade, existedBefore };
   return recreate ? own : inheritProvenance(work, desired, found, own);
+}
+
+/** Adds the directories that the step's operations have created to its private data. */
+function withDirectories(
+  work: StepApplyContext,
+  object: Value,
+  before: InitialHostState | undefined,
+  data: PrivateData,
+): PrivateData {
+  const { kind, request, desired } = work;
+  if (before === undefined) return data;
+  const { found } = before;
+  const isFresh =
+    isCreate(request) &&
+    !decodePlanned(request.plannedPrivate).begun &&
+    !countsAsExisting(kind, found, desired);
+  return recordCreatedDirectories(
+    work,
+    { object, facts: found.state === "present" ? found.facts : undefined, isFresh },
+    data,
+  );
 }
 
 /**

@@ -8,6 +8,11 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
+import {
+  keepsOwnDirectory,
+  releaseDirectories,
+  removeUnusedDirectories,
+} from "../claims/created-directories.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -28,7 +33,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
 import { applyDiagnostic } from "./partial-failure.ts";
-import type { OperationRunState } from "./perform-operations.ts";
+import { type OperationRunState, performOperations } from "./perform-operations.ts";
 import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { waitForEarlierCommands } from "./still-running-commands.ts";
@@ -106,6 +111,8 @@ async function removeLocked(
 ): Promise<Diagnostic | undefined> {
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));
+  const scope = { context, session, kind };
+  releaseDirectories(scope, request.prior);
   const decide = async () => {
     const found = await context.facts.read(session, kind, prior, "act");
     const now =
@@ -113,8 +120,8 @@ async function removeLocked(
         ? await withIntactFlags(context.hashes, kind, applied, found.facts, data)
         : applied;
     return kind.remove(
-      withRemovableMembers({ context, session, kind }, withExplicitSettingsOnly(kind, now, data), data),
-      withDeclaredMembers({ context, session, kind }, prior, found),
+      withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data),
+      withDeclaredMembers(scope, prior, found),
       data.holderMade,
       getPlannedRemovals(
         context,
@@ -124,6 +131,7 @@ async function removeLocked(
         request.shared,
       ),
       data.parents,
+      keepsOwnDirectory(scope, request.prior, data),
     );
   };
   const first = await decide();
@@ -137,13 +145,16 @@ async function removeLocked(
   const host = getHostIdentity(session);
   context.objects.recordRemoval(host, kind, prior);
   if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
-  recordRemovedMembers({ context, session, kind }, prior);
-  forgetProvenance({ context, session, kind }, prior);
+  recordRemovedMembers(scope, prior);
+  forgetProvenance(scope, prior);
   const responses = await context.restarts.track(host, undefined, () =>
     performGuarded({ context, session, kind }, prior, operations, progress),
   );
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
+  const cleanup = removeUnusedDirectories(scope, request.prior, data);
+  if (cleanup.length > 0) beginWriting(context, session);
+  await performOperations(session, cleanup, progress);
   return responses.some(({ stdout }) => stdout.toString() === keptResponse)
     ? incompleteRemovalWarning(kind, prior)
     : undefined;

@@ -3,7 +3,6 @@
  * those instances then deletes it, whichever one created it.
  */
 import { getHostIdentity } from "../../host/login/index.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -11,21 +10,23 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { isNull } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { canonicalId } from "../objects/object-identity.ts";
+import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
+import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-
-/** The resource type and host of an instance. */
-interface ProvenanceScope {
-  readonly context: ProviderContext;
-  readonly session: Session;
-  readonly kind: AnyStepImplementation;
-}
+import {
+  inheritDirectories,
+  isCreatedDirectory,
+  type ProvenanceScope,
+  shareDirectories,
+  useDirectories,
+} from "./created-directories.ts";
 
 const getCreatedKeys = ({ context, session }: ProvenanceScope): Set<string> =>
   context.plannedChanges.created(getHostIdentity(session));
@@ -106,22 +107,62 @@ export function recordProvenance(scope: ProvenanceScope, object: PlainObject, da
   for (const key of data.parents ?? []) created.add(key);
 }
 
-/** Records the provenance of a stored instance that is being planned. Does nothing if the host's address is unknown. */
-export function recordStoredProvenance(
+/**
+ * Records the provenance of an instance that is being planned, and the directories that its stored and planned objects
+ * need. Does nothing if the host's address is unknown.
+ */
+export function recordPlannedProvenance(
   context: ProviderContext,
   kind: Kind,
   { prior, priorPrivate, login, forgets = false }: PlanRequest,
+  planned: Value,
 ): void {
-  if (kind.role === "action" || forgets || isNull(prior) || wasSkipped(getFields(prior))) return;
+  if (kind.role === "action") return;
+  const isApplied = (object: Value) => !isNull(object) && !wasSkipped(getFields(object));
+  const plannedScope = isApplied(planned) ? findScope(context, kind, getSshBlock(planned)) : undefined;
+  if (plannedScope !== undefined) useDirectories(plannedScope, planned, noPrivateData);
+  const scope = isApplied(prior) ? findScope(context, kind, login ?? getSshBlock(prior)) : undefined;
+  if (scope === undefined) return;
+  const [stored, data] = [plainObject(prior), decodePrivate(kind.schema, priorPrivate)];
+  const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data);
+  if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
+  if (forgets) return;
+  recordProvenance(scope, stored, data);
+  if (keeps !== "on_remove") shareDirectories(scope, data);
+}
+
+/**
+ * Adds the directories that Conn3x has already created to the private data of a planned create. Their only other record
+ * may be gone by the time of the apply, for example if the object was deleted manually and is now created again.
+ */
+export function planInheritedDirectories(
+  context: ProviderContext,
+  kind: Kind,
+  { planned, facts }: { readonly planned: Value; readonly facts: unknown },
+  bytes: Uint8Array,
+): Uint8Array {
+  if (kind.role === "action" || wasSkipped(getFields(planned))) return bytes;
+  const scope = findScope(context, kind, getSshBlock(planned));
+  const directories = scope && inheritDirectories(scope, planned, facts, noPrivateData);
+  if (!directories?.size) return bytes;
+  return encodePlanned(
+    kind.schema,
+    { ...decodePrivate(kind.schema, bytes), directories },
+    decodePlanned(bytes),
+  );
+}
+
+/** Returns undefined if the host's address is unknown. */
+function findScope(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  login: Value | undefined,
+): ProvenanceScope | undefined {
   try {
-    const session = getSession(context, login ?? getSshBlock(prior));
-    recordProvenance(
-      { context, session, kind },
-      plainObject(prior),
-      decodePrivate(kind.schema, priorPrivate),
-    );
+    return { context, session: getSession(context, login), kind };
   } catch (error) {
-    if (!(error instanceof InstanceFailure)) throw error;
+    if (error instanceof InstanceFailure) return undefined;
+    throw error;
   }
 }
 
@@ -147,10 +188,12 @@ export function inheritProvenance(
   const parents = (scope.kind.parents?.(desired, found.facts) ?? [])
     .filter(({ key, exists }) => !exists || created.has(serializeClaimKey(key)))
     .map(({ key }) => serializeClaimKey(key));
+  const isCreatedParent =
+    scope.kind.type === "conn3x_directory" && isCreatedDirectory(scope, String(desired.path));
   return {
     ...data,
     ...(isCreatedByRecursiveClaim(scope, desired) && { existedBefore: false }),
-    ...(keys.object.some((key) => created.has(key)) && { existedBefore: false }),
+    ...((isCreatedParent || keys.object.some((key) => created.has(key))) && { existedBefore: false }),
     ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
     ...(parents.length > 0 && { parents }),
   };

@@ -10,6 +10,7 @@ import { kinds } from "../../resources/index.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { withAncestors } from "../../values/host-path.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
@@ -234,9 +235,6 @@ const fileKeys = (claim: PathRequirement): readonly string[] =>
   claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);
 
 const treeKey = (path: string, { host }: PathRequirement): string => `tree ${path} ${host}`;
-
-const withAncestors = (path: string): readonly string[] =>
-  [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));
 
 const field = ({ planned }: ManagedObject, name: string): Value => getFields(planned)!.get(name)!;
 

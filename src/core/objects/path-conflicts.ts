@@ -203,13 +203,21 @@ export function listDeclaredPaths(schema: ResourceSchema, object: PlainObject): 
     .filter((path) => typeof path === "string");
 }
 
+/** Returns the known paths of an object, each with the object's requirement for that path, if it has one. */
+export function listOccupiedPaths(schema: ResourceSchema, object: Value) {
+  const known = (name: string) => knownSetting(object, name);
+  return getPathSettings(schema).flatMap(({ setting, occupies, pathOf }) => {
+    const path = pathOf(known);
+    return typeof path === "string" ? [{ setting, path, occupant: occupies(known) }] : [];
+  });
+}
+
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
 export function getPathClaims(instance: PlannedInstance): readonly PathRequirement[] {
   const { type, planned, realNames } = instance;
   const [occupying, declared] = [getPathSettings(type.schema), getDeclaredPathClaims(instance)];
   const fields = occupying.length + declared.length === 0 ? undefined : getFields(planned);
   if (fields === undefined || isSkipped(planned)) return [];
-  const known = (name: string) => knownSetting(planned, name);
   const ssh = getPath(planned, at("ssh"));
   const endpoint = getEndpoint(ssh);
   if (endpoint === undefined) return [];
@@ -224,12 +232,9 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
     instance,
   });
   return [
-    ...occupying.flatMap(({ setting, occupies, pathOf }) => {
-      const path = pathOf(known);
-      if (typeof path !== "string") return [];
-      const occupant = occupies(known);
-      return occupant === undefined ? [] : [{ ...locate(path, setting), ...occupant }];
-    }),
+    ...listOccupiedPaths(type.schema, planned).flatMap(({ setting, path, occupant }) =>
+      occupant === undefined ? [] : [{ ...locate(path, setting), ...occupant }],
+    ),
     ...declared.map((claim) => ({
       ...locate(claim.path, claim.setting),
       ...toOccupant(claim),

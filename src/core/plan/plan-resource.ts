@@ -23,7 +23,7 @@ import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instanc
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
-import { recordStoredProvenance } from "../claims/provenance.ts";
+import { planInheritedDirectories, recordPlannedProvenance } from "../claims/provenance.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema } from "../later-edits/plan-edits.ts";
@@ -57,7 +57,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const outcome = await decideChange(context, kind, request, local);
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned);
-    recordStoredProvenance(context, kind, request);
+    recordPlannedProvenance(context, kind, request, planned);
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
     const [checkResult, removalResult] = await Promise.all([
       checkPlan(concealed, kind, {
@@ -80,6 +80,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
     const fileDiffs = getVisibleFileDiffs(request, [removalResult, checkResult]);
+    const ownPrivate = plannedPrivate(kind, request, outcome, checkResult);
     return {
       planned: checkResult.planned ?? planned,
       decision: {
@@ -100,7 +101,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
       requiresReplace: decision.requiresReplace,
       private: withShownRemovals(
         kind,
-        plannedPrivate(kind, request, outcome, checkResult),
+        decision.action === "create"
+          ? planInheritedDirectories(context, kind, { planned, facts: checkResult.facts }, ownPrivate)
+          : ownPrivate,
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
       ...getEditedContent(kind, checkResult),

@@ -3,6 +3,7 @@
  * steps provide.
  */
 import type { PlainObject } from "../../values/plain-data.ts";
+import { DirectoryRegistry } from "../claims/directory-registry.ts";
 import { createMemberRegistry, type ListItemRegistry } from "../members/list-item-registry.ts";
 
 /** The changes that one run plans to make on each host. */
@@ -32,6 +33,8 @@ export interface PlannedChanges {
   members(host: string, type: string): ListItemRegistry;
   /** Returns the keys of the objects that Conn3x has created on the host. See `src/core/claims/provenance.ts`. */
   created(host: string): Set<string>;
+  /** Returns the registry of the directories that Conn3x has created on the host. */
+  directories(host: string): DirectoryRegistry;
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
    * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
@@ -46,7 +49,12 @@ export function createPlannedChanges(): PlannedChanges {
   const predictions = new Map<string, PlainObject>();
   const registries = new Map<string, ListItemRegistry>();
   const createdKeys = new Map<string, Set<string>>();
+  const directories = new Map<string, DirectoryRegistry>();
   return {
+    directories(host) {
+      if (!directories.has(host)) directories.set(host, new DirectoryRegistry());
+      return directories.get(host)!;
+    },
     created(host) {
       if (!createdKeys.has(host)) createdKeys.set(host, new Set());
       return createdKeys.get(host)!;

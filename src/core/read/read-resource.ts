@@ -15,8 +15,9 @@ import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { nullValue, type Value } from "../../values/value.ts";
+import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { shareDirectories } from "../claims/created-directories.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords } from "../later-edits/conceal-edits.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
@@ -71,6 +72,8 @@ export async function readResource(
     const response = isAnotherMachine(data, machine)
       ? replacedMachineResponse(request, session)
       : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
+    // A missing object leaves the state, but its directories must pass to the instance that creates it again.
+    if (isNull(response.state) && !response.rebuilt) shareDirectories({ context, session, kind }, data);
     return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
   } catch (error) {
     return unreadResponse(request, readFailureDiagnostic(error));

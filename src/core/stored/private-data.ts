@@ -12,6 +12,7 @@ import { memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { type DirectoryRecords, directoriesFromJson, directoriesToJson } from "./directory-records.ts";
 import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
 
 /**
@@ -32,6 +33,8 @@ export interface PrivateData {
   readonly holderMade?: boolean;
   /** The serialized keys of the parents that Conn3x created implicitly, such as an INI section. See `StepKind.parents`. */
   readonly parents?: readonly string[];
+  /** The origins of the directories on the way to the object. See `src/core/claims/created-directories.ts`. */
+  readonly directories?: DirectoryRecords;
   /**
    * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
    */
@@ -83,6 +86,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.added !== undefined) json.added = [...data.added];
   if (data.holderMade === true) json.holder_made = true;
   if (data.parents !== undefined) json.parents = [...data.parents];
+  if (data.directories?.size) json.directories = directoriesToJson(data.directories);
   if (data.unsettled === true) json.unsettled = true;
   if (data.imported === true) json.imported = true;
   if (data.claimed !== undefined && data.claimed.length > 0) json.claimed = [...data.claimed];
@@ -126,6 +130,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     secrets: toStringMap(json.secrets),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
     ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),
+    ...(json.directories === undefined ? {} : { directories: directoriesFromJson(json.directories) }),
     ...(json.holder_made === true ? { holderMade: true } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),

@@ -199,6 +199,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
       };
       return createProvider({
         sharesOwnership: true,
+        seesAllInstances: true,
         kinds: memoryKinds,
         sessions: { session: pool, close: async () => undefined },
       });

@@ -3,6 +3,7 @@
  * user command or large upload runs on a separate SSH channel.
  */
 
+import { takeCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
@@ -184,9 +185,13 @@ export function createHostSession(
     }
   };
 
+  const createdDirectories = new Set<string>();
+  const collectReports = (result: CommandResult) => takeCreatedDirectories(result, createdDirectories);
+
   const session: HostSession = {
     login,
     counters,
+    createdDirectories,
     access: link.access,
     async query(script, _written, maxBytes) {
       assertOpen();
@@ -202,11 +207,13 @@ export function createHostSession(
     async mutate(script, _written, pipelineSlot) {
       assertOpen();
       assertNoNul(script.text);
-      return queue.mutate(script.text, pipelineSlot);
+      return collectReports(await queue.mutate(script.text, pipelineSlot));
     },
     run(request) {
       const environment = request.isBuiltIn ? "facts" : "host";
-      return request.reads ? readWithinBudget(request, environment) : runOnOwnChannel(request, environment);
+      if (request.reads) return readWithinBudget(request, environment);
+      const work = runOnOwnChannel(request, environment);
+      return request.isBuiltIn ? work.then(collectReports) : work;
     },
     async findOrphanedCommand(requests) {
       assertOpen();
@@ -221,12 +228,13 @@ export function createHostSession(
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.mutate(job.script, request.link);
       if (!ownChannel) onQueued?.();
-      const result = await work;
+      const result = collectReports(await work);
       if (result.status !== 0) throw putError(login, request, result);
     },
     async putNew(files, pipelineSlot) {
       assertOpen();
-      return parsePutResult(login, files, await queue.mutate(createPutNewJob(login, files), pipelineSlot));
+      const result = await queue.mutate(createPutNewJob(login, files), pipelineSlot);
+      return parsePutResult(login, files, collectReports(result));
     },
     async reset() {
       time.reset();

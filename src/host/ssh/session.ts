@@ -176,6 +176,11 @@ export interface Session {
    */
   reset(): Promise<void>;
   readonly access: SshReloginControl;
+  /**
+   * The physical paths of the directories that built-in scripts have created. The caller deletes each path that it has
+   * recorded. It is absent if the session does not run scripts on a real host.
+   */
+  readonly createdDirectories?: Set<string>;
   /** The numbers of requests and SSH channels used, for benchmarks and verbose (`-v`) output. */
   readonly counters: SessionCounters;
 }

@@ -124,7 +124,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
   const { id, lock, claims, parents, members, provides, removes, displaces, createsContainer } = occupies;
-  const { pathClaims } = occupies;
+  const { pathClaims, otherPaths } = occupies;
   const withDeclared = members?.withDeclared;
   return {
     id: buildIdentifier(name, settings, id, requests),
@@ -132,6 +132,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     claims: claims && ((object, realNames) => claims({ ...requests.object(object), realNames })),
     pathClaims: pathClaims && ((object, realNames) => pathClaims({ ...requests.object(object), realNames })),
     parents: parents && ((object, facts) => parents({ ...requests.object(object), facts })),
+    otherPaths: otherPaths && ((object, facts) => otherPaths({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
     reach: occupies.reach ?? (occupies.editedFile && "paths"),
     removedNames: removes && ((object) => removes(requests.object(object))),
@@ -343,12 +344,20 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         const wasSet = requests.isSet(stored ?? {});
         return definition.apply({ ...request, wasSet, desired, changing, removals, shared });
       }),
-    remove: (object, found, createdContainer = false, removals = undefined, createdParents = []) =>
+    remove: (
+      object,
+      found,
+      createdContainer = false,
+      removals = undefined,
+      createdParents = [],
+      keepsDirectory = false,
+    ) =>
       withFacts(found, { object, phase: "delete" }, asRefusal, (facts) => {
         const request = { facts, realNames: found.realNames, prior: requests.stored(object) };
         const origin = {
           shared: removals?.shared,
           createdContainer,
+          keepsDirectory,
           isCreatedParent: (key: ClaimKey) => createdParents.includes(serializeClaimKey(key)),
         };
         return definition.delete?.({ ...request, ...origin, isSet: requests.isSet(object), removals }) ?? [];

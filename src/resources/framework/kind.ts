@@ -268,6 +268,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly pathClaims?: (object: PlainObject, realNames: RealNames | undefined) => readonly PathClaim[];
   /** Returns the objects that the step creates implicitly if they are missing, such as the section of an INI key. */
   readonly parents?: (object: PlainObject, facts: F) => readonly ImplicitParent[];
+  /** Returns the paths that the step uses without occupying them. `facts` is undefined if the host was not read. */
+  readonly otherPaths?: (object: PlainObject, facts: F | undefined) => readonly string[];
   /** Set if the step edits part of one file, and its facts are a `TextFile`. */
   readonly fileEdit?: FileEdit;
   /**
@@ -380,6 +382,7 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * @param prior the object as it was last applied
    * @param createdContainer whether Conn3x created the object's container
    * @param createdParents the serialized keys of the {@link parents} that Conn3x created
+   * @param keepsDirectory whether the directory at the object's path must stay
    */
   readonly remove: (
     prior: PlainObject,
@@ -387,6 +390,7 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
     createdContainer?: boolean,
     removals?: PlannedRemovals,
     createdParents?: readonly string[],
+    keepsDirectory?: boolean,
   ) => readonly Operation[];
 }
 

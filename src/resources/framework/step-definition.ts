@@ -214,6 +214,13 @@ export interface OccupancyHooks<S, F> {
    */
   readonly parents?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly ImplicitParent[];
   /**
+   * Returns the paths that the step uses in addition to its path settings and {@link paths}, such as a file in a user's
+   * home directory. The directories that Conn3x creates for any of these paths are removed with their last step.
+   *
+   * @param request.facts undefined if the object is absent or has not been read
+   */
+  readonly otherPaths?: (request: ObjectRequest<S> & { readonly facts: F | undefined }) => readonly string[];
+  /**
    * Returns the path of the file that the step edits. Conn3x then runs `apply` and `delete` on copies of the content, to
    * find other steps that manage the same part. It can only be defined if the facts are a plain `TextFile`.
    */
@@ -590,6 +597,8 @@ export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
    * parent should be deleted if it is left empty.
    */
   readonly isCreatedParent: (key: ClaimKey) => boolean;
+  /** Whether the directory at the step's path must stay, because it existed before the step or another step needs it. */
+  readonly keepsDirectory: boolean;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
   /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */

@@ -129,7 +129,7 @@ async function openRun(
       project: { configuration, variables, variableOptions: [], statePath: undefined },
       connections: {
         sessions,
-        provider: createProvider({ sessions, sharesOwnership: true }),
+        provider: createProvider({ sessions, sharesOwnership: true, seesAllInstances: true }),
         ...(signal && { signal }),
       },
       selection: { ...options, limit: splitPatterns(options.limit ?? []) },

@@ -112,7 +112,7 @@ c3x_cd_create() {
   while [ -n "$c3x_rest" ]; do
     c3x_part=${c3x_rest%%/*} c3x_rest=${c3x_rest#*/} c3x_reason='needs a directory that could not be created'
     [ -n "$c3x_part" ] || continue
-    if c3x_mkdir 022 "./$c3x_part"; then c3x_created=$((c3x_created + 1))
+    if c3x_mkdir 022 "./$c3x_part"; then c3x_created=$((c3x_created + 1)); c3x_report_created "$c3x_part"
     elif [ -d "./$c3x_part" ]; then c3x_created=0
     else return 1; fi
     c3x_reached=$c3x_reached/$c3x_part
@@ -126,6 +126,11 @@ c3x_cd_create() {
   done
   c3x_check_ancestors "$c3x_reached"
 }
+
+# c3x_report_created NAME
+# Reports a new directory in $c3x_reached to the controller, which removes it with the last step that needs it.
+# created-directory-reports.ts strips the report from the output.
+c3x_report_created() { printf '\036created=%s/%s\036' "$c3x_reached" "$1" >&2; }
 
 # c3x_remove_created
 # Removes the directories that c3x_cd_create created, from the innermost one upwards, as long as they are empty. Always succeeds.

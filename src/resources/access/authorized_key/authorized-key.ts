@@ -43,7 +43,7 @@ import {
   parseKeyLines,
   type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
-import { editSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
+import { editSshFile, listSshFilePath, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
   checkFileIsUsed,
   checkRevocation,
@@ -87,6 +87,7 @@ export const authorizedKeyKind = defineStep({
       format: ({ settings }) => `${getKeyFileId(settings)}:${hashKeys(parseDeclaredKeys(settings))}`,
     },
     lock: sshFilesLock,
+    otherPaths: listSshFilePath,
     members: keyMembers,
     provides: keyMembers.declared,
     createsContainer: createsFile,

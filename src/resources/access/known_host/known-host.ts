@@ -32,6 +32,7 @@ import {
   expandHome,
   isExternalEntry,
   listEditedSshFile,
+  listSshFilePath,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
@@ -66,6 +67,7 @@ export const knownHostKind = defineStep({
       equivalent: ({ settings }) => expandHome(formatId(settings)),
     },
     lock: sshFilesLock,
+    otherPaths: listSshFilePath,
     createsContainer: createsFile,
     pathClaims: ({ settings, realNames }) =>
       hasUnknown([settings.key, settings.state])

@@ -41,6 +41,7 @@ import {
   expandHome,
   isExternalEntry,
   listEditedSshFile,
+  listSshFilePath,
   type OpensshFileFacts,
   sshFileFacts,
   sshFilesLock,
@@ -102,6 +103,7 @@ export const sshConfigOptionKind = defineStep({
       equivalent: ({ settings }) => expandHome(formatId(settings)),
     },
     lock: sshFilesLock,
+    otherPaths: listSshFilePath,
     createsContainer: createsFile,
     pathClaims: ({ settings, realNames }) =>
       hasUnknown([settings.value, settings.state])

@@ -61,6 +61,7 @@ export const userKind = defineStep({
         isComplete: settings.append === false,
       }),
     lock: accountsLock,
+    otherPaths: ({ settings: { home } }) => (typeof home === "string" ? [home] : []),
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",
   },

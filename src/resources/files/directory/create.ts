@@ -26,10 +26,16 @@ import {
 /**
  * Returns the operation that creates a directory. The same script sets the owner and mode, so that the directory has
  * the wrong permissions for as short a time as possible.
+ *
+ * @param isEntry whether the directory is an entry of a tree. Only the tree removes its entries, so the directory is
+ *   not reported to the core.
  */
-export const createDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
+export const createDirectory = (
+  settings: PathSettings & MetadataSettings,
+  isEntry = false,
+): ScriptOperation => ({
   do: "script",
-  script: buildCreateScript(settings),
+  script: lines([buildCreateScript(settings), ...(isEntry ? [] : [raw('c3x_report_created "$c3x_name"')])]),
   purpose: `create the directory ${settings.path}`,
   dedicatedChannel: false,
 });

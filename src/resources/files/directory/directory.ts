@@ -255,6 +255,7 @@ const setContents = (desired: Desired<DirectorySettings>): Operation => ({
 function removeDirectory({
   prior: { path, on_remove },
   facts,
+  keepsDirectory,
 }: DeleteRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
   if (facts === null) return [];
   const purpose = `remove the directory ${path}`;
@@ -262,6 +263,8 @@ function removeDirectory({
     return [{ do: "script", script: reportKept, purpose, dedicatedChannel: false }];
   if (on_remove === "delete")
     return [{ do: "script", script: removeWithContents(path), purpose, dedicatedChannel: true }];
+  // Another step still needs the directory, and removes it later.
+  if (keepsDirectory) return [];
   return [{ do: "script", script: removeIfEmpty(path), purpose, dedicatedChannel: false }];
 }
 

@@ -151,7 +151,7 @@ function writeEntry(
   if (entry.type === "directory")
     return [
       found === undefined
-        ? createDirectory(settings)
+        ? createDirectory(settings, true)
         : setDirectoryMetadata(settings, planMetadataChange(settings, found)!),
     ];
   const content = { localPath: `${definiteValue(tree.source)}/${name}`, sha256: entry.sha256 };
@@ -218,6 +218,7 @@ export function removeTree({
   prior,
   facts,
   createdContainer,
+  keepsDirectory,
 }: DeleteRequest<TreeSettings, TreeFacts | null>): readonly Operation[] {
   if (facts === null) return [];
   const root = getRootPath(prior);
@@ -240,5 +241,5 @@ export function removeTree({
   const removals = removeEntries(prior, removable);
   if (removable.length < copiedEntries.length)
     return [...removals, quickScript(`keep the modified files in ${root}`, reportKept)];
-  return [...removals, ...(createdContainer ? [removeRoot] : [])];
+  return [...removals, ...(createdContainer && !keepsDirectory ? [removeRoot] : [])];
 }

@@ -29,9 +29,9 @@ fi`;
  * Returns the definition of `c3x_remove_tree`, which removes `./$c3x_name` recursively. GNU and BSD `rm` do not follow
  * a link that replaces a directory during the removal, and they skip file systems that are mounted in the meantime.
  * BusyBox and uutils 0.0.30 delete by path, even though uutils accepts the GNU options. With those implementations,
- * each entry is therefore removed from inside its parent directory.
+ * each entry is therefore removed from inside its parent directory. The same method is used to keep the directory itself.
  */
-const removeTreeFunction = (path: string): Script => script`c3x_remove_tree() {
+const removeTreeFunction = (path: string, keepsDirectory: boolean): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
   if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
   [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`Cannot check for mounts below ${path} because /proc/self/mountinfo is unreadable. Nothing was deleted.`} >&2; return 1; }
@@ -45,22 +45,28 @@ const removeTreeFunction = (path: string): Script => script`c3x_remove_tree() {
     set --
     ${refuseMovedSubdirectories}
   ) || return
-  case $(rm --version 2>/dev/null) in *'(GNU coreutils)'*) rm -rf --one-file-system -- "./$c3x_name"; return ;; esac
+  ${keepsDirectory ? raw("") : removeWithGnuRm}
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
     find . -mindepth 1 -xdev -depth ! -type d -print0 | ${forEachEntry(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
     find . -mindepth 1 -xdev -depth -type d -print0 | ${forEachEntry(raw('c3x_act() { rmdir -- "$@"; }'))}
-  ) && rmdir -- "./$c3x_name"
+  ) ${raw(keepsDirectory ? "" : '&& rmdir -- "./$c3x_name"')}
 }`;
+
+const removeWithGnuRm = raw(
+  `case $(rm --version 2>/dev/null) in *'(GNU coreutils)'*) rm -rf --one-file-system -- "./$c3x_name"; return ;; esac`,
+);
 
 /**
  * Returns a script that removes a directory recursively. It fails without deleting anything if the tree contains a
  * mount point.
+ *
+ * @param keepsDirectory whether to remove only the contents
  */
-export const removeWithContents = (path: string): Script =>
+export const removeWithContents = (path: string, keepsDirectory = false): Script =>
   lines([
     enterParentDirectory(path, false),
     printMountsFunction,
     notMovedFunction,
-    removeTreeFunction(path),
+    removeTreeFunction(path, keepsDirectory),
     raw("c3x_remove_tree"),
   ]);

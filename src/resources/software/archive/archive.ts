@@ -232,13 +232,18 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
 function deleteArchive({
   prior: { path, on_remove },
   facts,
+  keepsDirectory,
 }: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   if (facts.fingerprint === undefined) return [];
   const { manifest } = facts;
   return [
     {
       do: "script",
-      script: uninstallArchive(path, manifest, on_remove !== "delete", facts.edited),
+      script: uninstallArchive(path, manifest, {
+        keepsModified: on_remove !== "delete",
+        keepsDirectory,
+        edited: facts.edited,
+      }),
       purpose: `remove the archive's files from ${path}`,
       dedicatedChannel: true,
       work: manifest,

@@ -195,18 +195,28 @@ modified=$(c3x_select 1) || exit
 c3x_select 0 | c3x_remove_listed || exit
 [ -z "$modified" ] || ${reportKept}`;
 
+const removeCreatedDestination = script`if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi`;
+
 /**
  * Returns a script that removes the files that the archive added. It also removes the destination directory if the step
  * created it and it is now empty.
  *
- * @param keepsModified whether files that were modified after the extraction are kept and reported
- * @param edited the paths of the files that only later steps have modified
+ * @param options.keepsModified whether files that were modified after the extraction are kept and reported
+ * @param options.keepsDirectory whether the destination directory is kept in any case
+ * @param options.edited the paths of the files that only later steps have modified
  */
 export const uninstallArchive = (
   path: string,
   manifest: string,
-  keepsModified: boolean,
-  edited: readonly string[] = [],
+  {
+    keepsModified,
+    keepsDirectory,
+    edited = [],
+  }: {
+    readonly keepsModified: boolean;
+    readonly keepsDirectory: boolean;
+    readonly edited: readonly string[] | undefined;
+  },
 ): Script => script`${enterDirectory(path, true)}
 ${statListedFunction}
 ${removeListedFunction}
@@ -214,6 +224,6 @@ ${stagingFunctions(manifest)}
 c3x_clean
 export c3x_edited=${`\n${edited.join("\n")}\n`}
 ${keepsModified ? removeUnmodified : raw('c3x_remove_listed <"$manifest" || exit')}
-if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi
+${keepsDirectory ? raw("") : removeCreatedDestination}
 rm -f -- "$manifest" "$manifest".* || exit
 rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;

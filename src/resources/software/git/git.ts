@@ -279,7 +279,11 @@ const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>):
   (["url", "commit", "branch"] as const).every((name) => checkout[name] === desired[name]) &&
   (desired.modified === null || listDrift(checkout, desired).length === 0);
 
-function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
+function deleteCheckout({
+  prior,
+  facts,
+  keepsDirectory,
+}: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
   const { path } = prior;
   if (facts.checkout === undefined) return [];
   const isDisposable = lines([
@@ -292,7 +296,7 @@ function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>):
 ${asOwnerFunctions}
 c3x_find_owner
 c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }
-${removeWithContents(path)}`;
+${removeWithContents(path, keepsDirectory)}`;
   const remove = prior.on_remove === "delete" ? removeWithContents(path) : ifDisposable;
   return [
     {

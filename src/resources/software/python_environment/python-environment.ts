@@ -201,14 +201,17 @@ function applyEnvironment(
 }
 
 function deleteEnvironment({
-  prior: { path },
+  prior: { path, on_remove },
   facts,
+  keepsDirectory,
 }: DeleteRequest<PythonEnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
   if (!exists(facts)) return [];
-  const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
-name=\${PWD##*/}
+  const removeDirectory = script`name=\${PWD##*/}
 # shellcheck disable=SC2015 # The directory is kept if either command fails.
 cd -P .. && rmdir -- "./$name" 2>/dev/null || ${reportKept}`;
+  const ownsDirectory = on_remove === "delete" || !keepsDirectory;
+  const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
+${ownsDirectory ? removeDirectory : script`c3x_is_empty || ${reportKept}`}`;
   return [
     {
       do: "script",

@@ -196,6 +196,13 @@ export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown
  */
 export const sshFilesLock = (): string => "/~/.ssh";
 
+/** Implements `occupies.otherPaths` for a step that edits one OpenSSH file. */
+export const listSshFilePath = ({
+  facts,
+}: {
+  readonly facts: OpensshFileFacts | undefined;
+}): readonly string[] => (facts?.path === undefined ? [] : [facts.path]);
+
 /** Implements `plan.editedFiles` for a step that edits one OpenSSH file. */
 export const listEditedSshFile = ({ facts }: { readonly facts: OpensshFileFacts }) =>
   facts.path === undefined ? {} : { [facts.path]: facts };
