@@ -29,6 +29,8 @@ export interface PlanCheckResult {
   readonly planned?: Value;
   /** The side effects that the change has on other objects. */
   readonly besides?: SideEffects;
+  /** The lines that state which content a removal keeps or loses. */
+  readonly removalNotes?: readonly string[];
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;
   /** Whether the checked create, update or removal needs no operation on the host as it is now. */

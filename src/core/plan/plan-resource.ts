@@ -73,9 +73,10 @@ export async function planResource(context: ProviderContext, request: PlanReques
       : checkResult.diagnostics;
     const reported = [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])];
     const guarded = await checkGuardedPlan(concealed, kind, request, outcome, reported);
-    const besides = [removalResult, checkResult, ...guarded].flatMap((one) =>
-      visibleSideEffects(one?.besides),
-    );
+    const besides = [
+      ...(removalResult?.removalNotes ?? []),
+      ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
+    ];
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.
     const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;

@@ -22,6 +22,7 @@ import { getSession, InstanceFailure, type ProviderContext } from "../provider-c
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { describeRemoval } from "./describe-removal.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,
@@ -56,7 +57,7 @@ export async function checkRemoval(
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.failedSessions.has(session)) return emptyCheckResult;
     const look = kind.leftover?.(stored);
-    const [checkResult, left, edits] = await Promise.all([
+    const [checkResult, left, edits, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
         data,
@@ -64,8 +65,15 @@ export async function checkRemoval(
       }),
       look === undefined ? [] : checkRelatedObject(context, session, look),
       diffRemoval(context, kind, session, prior, data),
+      describeRemoval(context, kind, session, { prior, priorPrivate }, data),
     ]);
-    return { ...unread, ...checkResult, ...edits, diagnostics: [...checkResult.diagnostics, ...left] };
+    return {
+      ...unread,
+      ...checkResult,
+      ...edits,
+      removalNotes,
+      diagnostics: [...checkResult.diagnostics, ...left],
+    };
   } catch (error) {
     if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;

@@ -377,7 +377,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { removal = {} }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { keepsByDefault, asSettings, checkLeftovers, dataLoss } = removal;
+  const { keepsByDefault, asSettings, checkLeftovers, describe, dataLoss } = removal;
   const { onDelete, onApply } = dataLoss ?? {};
   return {
     keepsByDefault: keepsByDefault,
@@ -385,6 +385,10 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       asSettings &&
       ((prior) => requests.settings.merge(prior, asSettings({ prior: requests.stored(prior) }))),
     leftover: checkLeftovers && ((prior) => checkLeftovers({ prior: requests.stored(prior) })),
+    describeRemoval:
+      describe &&
+      ((prior, facts, createdContainer) =>
+        describe({ prior: requests.stored(prior), facts, createdContainer })),
     dataLoss: dataLoss && {
       location: dataLoss.location,
       ...(onDelete && { onRemoval: (prior) => onDelete({ prior: requests.stored(prior) }) }),

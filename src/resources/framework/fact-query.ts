@@ -111,11 +111,19 @@ export interface CompositeFactQuery<F> {
  * - `refresh`: to refresh the state.
  * - `plan_check`: to check a planned change.
  * - `plan_create`: to check the plan for a new object.
+ * - `plan_removal`: to describe which content a planned removal keeps or loses.
  * - `in_place`: to detect before an apply whether another object has replaced the managed one.
  * - `act`: to determine the operations immediately before a change.
  * - `verify`: to verify the result after a change.
  */
-export type ReadPurpose = "refresh" | "plan_check" | "plan_create" | "in_place" | "act" | "verify";
+export type ReadPurpose =
+  | "refresh"
+  | "plan_check"
+  | "plan_create"
+  | "plan_removal"
+  | "in_place"
+  | "act"
+  | "verify";
 
 /** Returns whether the host is being read to validate a plan, as opposed to a refresh or an apply. */
 export const isPlanRead = (purpose: ReadPurpose): boolean =>

@@ -291,6 +291,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly removalSettings?: (prior: PlainObject) => PlainObject;
   /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
   readonly leftover?: (prior: PlainObject) => HostCheck | undefined;
+  /** Returns the plan lines that state which content a removal keeps or loses. */
+  readonly describeRemoval?: (prior: PlainObject, facts: F, createdContainer: boolean) => readonly string[];
   /**
    * The optional computed settings that count as managed only if the user set them explicitly. If such a value was only
    * read from the host, hooks receive null for it in the prior state.

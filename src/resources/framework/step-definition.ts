@@ -641,6 +641,13 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
    */
   readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostCheck | undefined;
+  /**
+   * Returns the plan lines that state which content a deletion keeps or loses, such as `keeps /srv/a, because it was
+   * modified on the host`. The plan shows them as side effects. The host is read with the purpose `plan_removal`.
+   */
+  readonly describe?: (
+    request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "createdContainer">,
+  ) => readonly string[];
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
 }

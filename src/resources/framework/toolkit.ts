@@ -90,6 +90,7 @@ export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted-p
 export {
   checkWholeFile,
   deleteWholeFile,
+  describeWholeFileRemoval,
   describeNonFile,
   type FetchedContent,
   type FileFacts,
@@ -301,3 +302,4 @@ export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";
 export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";
+export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";

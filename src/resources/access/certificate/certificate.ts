@@ -117,6 +117,10 @@ step "server" {
   delete: removeCertificate,
   removal: {
     dataLoss: { location: "a generated key file", onDelete: ({ prior }) => prior.key_path !== null },
+    describe: (request) =>
+      request.createdContainer && request.facts.key !== undefined && !deletesKey(request)
+        ? [`keeps ${request.prior.key_path}, the private key that Conn3x generated`]
+        : [],
   },
   import: pathImport,
   display: {
@@ -289,19 +293,29 @@ function applyCertificate({
 }
 
 /**
- * Returns the operations that delete the certificate. The private key is deleted only if `on_remove` is `delete`,
- * Conn3x generated the key (`createdContainer`), and the key has not changed since.
+ * Checks whether a removal deletes the private key. It does only if `on_remove` is `delete`, Conn3x generated the key
+ * (`createdContainer`), and the key has not changed since.
  */
-function removeCertificate({
+const deletesKey = ({
   prior,
-  facts: { pem, holdsKey, key },
+  facts: { key },
   createdContainer,
-}: DeleteRequest<CertificateSettings, CertificateFacts>): readonly Operation[] {
-  const removesKey =
-    prior.on_remove === "delete" && createdContainer && key !== undefined && key.sha256 === prior.key_sha256;
+}: Pick<
+  DeleteRequest<CertificateSettings, CertificateFacts>,
+  "prior" | "facts" | "createdContainer"
+>): boolean =>
+  prior.on_remove === "delete" && createdContainer && key !== undefined && key.sha256 === prior.key_sha256;
+
+function removeCertificate(
+  request: DeleteRequest<CertificateSettings, CertificateFacts>,
+): readonly Operation[] {
+  const {
+    prior,
+    facts: { pem, holdsKey },
+  } = request;
   const paths = [
     ...(pem === undefined || holdsKey ? [] : [prior.path]),
-    ...(removesKey && prior.key_path !== null ? [prior.key_path] : []),
+    ...(deletesKey(request) && prior.key_path !== null ? [prior.key_path] : []),
   ];
   return paths.map((path) => ({
     do: "script",

@@ -20,6 +20,7 @@ import {
   describeLaterEdits,
   describeNonFile,
   describePathConflict,
+  describeWholeFileRemoval,
   errorAt,
   type FailureCause,
   type FileFacts,
@@ -75,7 +76,10 @@ export const fileKind = defineStep({
   },
   apply: writeFile,
   delete: deleteWholeFile,
-  removal: { checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path) },
+  removal: {
+    checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path),
+    describe: describeWholeFileRemoval,
+  },
   import: pathImport,
   delivery: {
     getDesiredHash: ({ settings: { sha256 }, name }) =>

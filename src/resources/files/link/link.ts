@@ -87,7 +87,13 @@ export const linkKind = defineStep({
   },
   apply: setLink,
   delete: removeLink,
-  removal: { checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path) },
+  removal: {
+    checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path),
+    describe: ({ prior, facts }) =>
+      facts.kind === "link" || facts.kind === "same"
+        ? []
+        : [`keeps ${prior.path}, because it is no longer a link`],
+  },
   import: pathImport,
   execution: { batch: pathBatch },
 });

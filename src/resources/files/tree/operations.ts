@@ -6,6 +6,8 @@
 import {
   type DeleteRequest,
   definiteValue,
+  describeKeptFiles,
+  describeLostEdits,
   describePathConflict,
   enterDirectory,
   type FailureCause,
@@ -232,14 +234,27 @@ export function removeTree({
     purpose: `remove the directory ${root}`,
     dedicatedChannel: false,
   };
-  const removable = copiedEntries.filter(
-    ([name, entry]) =>
-      prior.on_remove === "delete" ||
-      entry.type !== "file" ||
-      facts.entries.get(name)?.sha256 === entry.sha256,
-  );
+  const kept = new Set(prior.on_remove === "delete" ? [] : listModifiedFiles(prior, facts));
+  const removable = copiedEntries.filter(([name]) => !kept.has(name));
   const removals = removeEntries(prior, removable);
   if (removable.length < copiedEntries.length)
     return [...removals, quickScript(`keep the modified files in ${root}`, reportKept)];
   return [...removals, ...(createdContainer && !keepsDirectory ? [removeRoot] : [])];
+}
+
+/** Returns the names of the copied files whose content has changed on the host. */
+const listModifiedFiles = (prior: Stored<TreeSettings>, facts: TreeFacts): readonly string[] =>
+  [...parseManifest(prior)].flatMap(([name, entry]) => {
+    const existing = facts.entries.get(name);
+    const isFile = entry.type === "file" && existing !== undefined && getEntryType(existing) === "file";
+    return isFile && existing.sha256 !== entry.sha256 ? [name] : [];
+  });
+
+/** Implements `removal.describe` for {@link removeTree}. */
+export function describeTreeRemoval({
+  prior,
+  facts,
+}: Pick<DeleteRequest<TreeSettings, TreeFacts>, "prior" | "facts">): readonly string[] {
+  const paths = listModifiedFiles(prior, facts).map((name) => `${getRootPath(prior)}/${name}`);
+  return prior.on_remove === "delete" ? describeLostEdits(paths) : describeKeptFiles(paths);
 }

@@ -42,7 +42,7 @@ import {
 import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
 import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
 import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";
-import { refuseUnreadable, removeTree, updateTree } from "./operations.ts";
+import { describeTreeRemoval, refuseUnreadable, removeTree, updateTree } from "./operations.ts";
 import { type TreeSettings, treeSettings } from "./schema.ts";
 
 export const treeKind = defineStep({
@@ -99,6 +99,7 @@ export const treeKind = defineStep({
   },
   apply: (request) => updateTree(withEditedFiles(request), request.facts, request.prior),
   delete: removeTree,
+  removal: { describe: describeTreeRemoval },
   import: pathImport,
   delivery: {
     getDesiredHash({ settings, name }) {

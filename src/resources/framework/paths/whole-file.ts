@@ -11,6 +11,7 @@ import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { FactQuery } from "../fact-query.ts";
 import { useSharedQuery } from "../fact-query.ts";
+import { describeKeptFiles, describeLostEdits } from "../modified-content.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
@@ -169,10 +170,7 @@ export function deleteWholeFile({
   const remove = removeFileAt(prior.path, { follow: facts.link });
   // The symlink may now point to a file that Conn3x never wrote, so delete the target only if its content matches the
   // last apply.
-  const isWritten =
-    !facts.link ||
-    prior.secret_intact === true ||
-    (facts.sha256 !== undefined && facts.sha256 === prior.sha256);
+  const isWritten = !facts.link || hasAppliedContent(facts, prior);
   return [
     {
       do: "script",
@@ -181,4 +179,22 @@ export function deleteWholeFile({
       dedicatedChannel: false,
     },
   ];
+}
+
+const hasAppliedContent = ({ sha256 }: PathFacts, prior: WholeFileSettings): boolean =>
+  prior.secret_intact === true || (sha256 !== undefined && sha256 === prior.sha256);
+
+/** Implements `removal.describe` for {@link deleteWholeFile}. */
+export function describeWholeFileRemoval({
+  prior,
+  facts,
+}: {
+  readonly prior: WholeFileSettings;
+  readonly facts: FileFacts;
+}): readonly string[] {
+  if (facts.kind !== "file" || !isFile(facts, prior)) return describeKeptFiles([prior.path]);
+  if (hasAppliedContent(facts, prior)) return [];
+  if (facts.link) return describeKeptFiles([prior.path]);
+  const isComparable = prior.secret_intact === false || (facts.sha256 !== undefined && Boolean(prior.sha256));
+  return isComparable ? describeLostEdits([prior.path]) : [];
 }

@@ -20,7 +20,9 @@ import {
   defineStep,
   definiteValue,
   describeEach,
+  describeKeptFiles,
   describeLaterEdits,
+  describeLostEdits,
   errorAt,
   getPathKey,
   knownEntries,
@@ -31,13 +33,14 @@ import {
   pathLock,
   reportReadFailure,
   requireOwnerAndGroup,
+  splitNonEmptyLines,
   truncateDriftList,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { fetchAdvice, parseDigest } from "../download/fetch.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { archiveDelivery } from "./delivery.ts";
-import { installArchive, uninstallArchive, uploadPath } from "./install.ts";
+import { installArchive, listModifiedFiles, uninstallArchive, uploadPath } from "./install.ts";
 import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
 import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings } from "./schema.ts";
 
@@ -82,6 +85,16 @@ export const archiveKind = defineStep({
   },
   read: {
     query: archiveFacts,
+    followUp: {
+      buildProbe: ({ facts, purpose }) =>
+        purpose === "plan_removal" && facts.differing.length > 0
+          ? { type: "slow", script: listModifiedFiles(facts.manifest) }
+          : undefined,
+      parse: ({ response, facts }) => ({
+        ...facts,
+        modified: splitNonEmptyLines(response.stdout.toString()),
+      }),
+    },
     exists: ({ facts }) => facts.fingerprint !== undefined,
     values: ({ facts }) => ({
       fingerprint: facts.fingerprint ?? null,
@@ -108,6 +121,14 @@ export const archiveKind = defineStep({
   plan: { modify: planArchive, needs: ({ planned }) => requireOwnerAndGroup(planned) },
   apply: applyArchive,
   delete: deleteArchive,
+  removal: {
+    describe({ prior, facts: { modified = [], differing } }) {
+      // `differing` omits the files that were only edited by later steps.
+      const drifted = new Set(differing);
+      const paths = modified.filter((path) => drifted.has(path));
+      return prior.on_remove === "delete" ? describeLostEdits(paths) : describeKeptFiles(paths);
+    },
+  },
   import: {
     format: "PATH or PATH:NAME",
     parse({ id }) {

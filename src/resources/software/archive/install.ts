@@ -190,7 +190,15 @@ const selectModifiedProgram = `${parseEntryRule}
 !listed { if (!index(ENVIRON["c3x_edited"], "\\n" path "\\n")) now[path] = part[4] ":" part[5]; next }
 (part[1] == "new" && part[2] !~ /^4/ && (path in now) && now[path] != part[5] ":" part[6]) == modified`;
 
-const removeUnmodified = script`c3x_select() { c3x_stat_listed "$manifest" | awk ${selectModifiedProgram} - listed=1 modified="$1" "$manifest"; }
+const selectFunction = script`c3x_select() { c3x_stat_listed "$manifest" | awk ${selectModifiedProgram} - listed=1 modified="$1" "$manifest"; }`;
+
+/** Returns a script that prints the paths of the files that {@link uninstallArchive} regards as modified. */
+export const listModifiedFiles = (manifest: string): Script => script`${statListedFunction}
+${selectFunction}
+manifest=${manifest}
+c3x_select 1 | cut -d ' ' -f 2-`;
+
+const removeUnmodified = script`${selectFunction}
 modified=$(c3x_select 1) || exit
 c3x_select 0 | c3x_remove_listed || exit
 [ -z "$modified" ] || ${reportKept}`;

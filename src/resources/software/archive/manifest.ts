@@ -43,6 +43,8 @@ export interface ArchiveFacts {
   readonly fingerprint: string | undefined;
   /** The absolute paths of the files that have changed or were removed since the extraction. */
   readonly differing: readonly string[];
+  /** The added files whose content was modified. They are only read for the plan of a removal. */
+  readonly modified?: readonly string[];
   /**
    * The resource ID with symbolic links in the destination path resolved, or undefined if the destination does not
    * exist.

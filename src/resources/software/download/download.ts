@@ -22,6 +22,7 @@ import {
   describeLaterEdits,
   describeNonFile,
   describePathConflict,
+  describeWholeFileRemoval,
   type FailureCause,
   type FileFacts,
   findOutdatedFiles,
@@ -93,6 +94,7 @@ export const downloadKind = defineStep({
   },
   apply: applyDownload,
   delete: deleteWholeFile,
+  removal: { describe: describeWholeFileRemoval },
   import: pathImport,
   delivery: {
     // Without a SHA-256 checksum, the hash is only known after the download.

@@ -22,6 +22,7 @@ import {
   definiteValue,
   describeEach,
   describeLaterEdits,
+  describeLostEdits,
   didYouMean,
   enterDirectory,
   excerpt,
@@ -133,7 +134,7 @@ export const gitKind = defineStep({
   },
   apply: applyCheckout,
   delete: deleteCheckout,
-  removal: { dataLoss: { location: "the checkout" } },
+  removal: { dataLoss: { location: "the checkout" }, describe: describeRemoval },
   import: pathImport,
   delivery: gitDelivery,
   display: {
@@ -278,6 +279,17 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
 const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>): boolean =>
   (["url", "commit", "branch"] as const).every((name) => checkout[name] === desired[name]) &&
   (desired.modified === null || listDrift(checkout, desired).length === 0);
+
+function describeRemoval({
+  prior: { path, on_remove },
+  facts: { checkout },
+}: Pick<DeleteRequest<GitSettings, GitFacts>, "prior" | "facts">): readonly string[] {
+  const files = checkout === undefined ? [] : listEditedFiles(checkout, undefined);
+  if (on_remove === "delete") return describeLostEdits(files.map((name) => `${path}/${name}`));
+  return files.length === 0
+    ? []
+    : [`keeps ${path}, because it has modified files: ${truncateDriftList(files).join(", ")}`];
+}
 
 function deleteCheckout({
   prior,

@@ -1,0 +1,39 @@
+/** @module States in the plan which content a removal keeps on the host or loses (G3 and G4). */
+import type { Session } from "../../host/ssh/index.ts";
+import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import type { PlanRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { withIntactFlags } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** The attributes that hold or verify the whole text of a file that a kind writes, such as a systemd unit. */
+const textAttributes = ["content", "rendered", "assembled"];
+
+/**
+ * Returns the plan lines for the content that a removal keeps or loses. If a kind neither describes its removal nor shows
+ * a diff, the drift that the refresh has found in the text of its file is reported as lost.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function describeRemoval(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  session: Session,
+  { prior, priorPrivate }: Pick<PlanRequest, "prior" | "priorPrivate">,
+  data: PrivateData,
+): Promise<readonly string[]> {
+  if (kind.describeRemoval === undefined)
+    return losesModifiedText(kind, data) ? ["deletes a file that was modified on the host (data loss)"] : [];
+  const { facts } = concealLaterEdits(context, kind, prior, prior, priorPrivate);
+  const found = await facts.read(session, kind, plainObject(prior), "plan_removal");
+  if (found.state !== "present") return [];
+  const applied = plainObject(lastApplied(prior, data));
+  const checked = await withIntactFlags(context.hashes, kind, applied, found.facts, data);
+  return kind.describeRemoval(checked, found.facts, data.holderMade === true);
+}
+
+/** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */
+const losesModifiedText = (kind: AnyStepImplementation, { applied }: PrivateData): boolean =>
+  kind.diffFiles === undefined && textAttributes.some((name) => applied.has(name));
