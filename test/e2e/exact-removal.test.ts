@@ -38,10 +38,31 @@ const creators: Readonly<Record<string, Step>> = {
   host: ["known_host", `user = "bare"; name = "a.test"; key = "${key}"`],
 };
 
+const job = (name: string): Step => [
+  "cron",
+  `name = "${name}"; crontab = "bare"; schedule = "@daily"; command = "true"`,
+];
+const option = (host: string): Step => [
+  "ssh_config_option",
+  `user = "bare"; host = "${host}"; name = "Port"; value = "1"`,
+];
+const parameter = (name: string): Step => [
+  "sysctl",
+  `name = "net.ipv4.${name}"; value = "1"; file = "9-a.conf"; live = false`,
+];
+const program = (path: string): Step => [
+  "alternatives",
+  `name = "a"; link = "${root}/link"; path = "${path}"`,
+];
+
+/** Two steps for each file that a kind creates implicitly. The step that creates the file is removed first. */
+const firstUsers = { job_a: job("a"), option_a: option("a"), parameter_a: parameter("ip_forward") };
+const laterUsers = { job_b: job("b"), option_b: option("b"), parameter_b: parameter("tcp_syncookies") };
+
 describeLab("exact removal", () => {
   const lab = labHosts(1);
   const must = (command: string) => lab.hosts[0]!.must(command);
-  const watched = `${root} /home/bare /etc/systemd/system /var/spool/cron`;
+  const watched = `${root} /home/bare /etc/systemd/system /var/spool/cron /etc/sysctl.d /etc/alternatives /usr/lib/locale`;
   const snapshot = () => must(`find ${watched} -printf '%p %y %m %u\\n' -type f -exec md5sum {} + | sort`);
   beforeAll(() =>
     must(`set -e; useradd -m bare; mkdir -p /srv/sources/parts; cd /srv/sources; echo a >parts/a; tar cf a.tar parts
@@ -80,6 +101,29 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
   test("removes a shared parent with the last step, also after a rename", () =>
     expectRestored({ a: file("x/y/a"), b: file("x/y/b") }, { b: file("x/y/b") }, { renamed: file("x/y/b") }));
 
+  test("removes a created file with its last entry", () =>
+    expectRestored(firstUsers, { ...firstUsers, ...laterUsers }, laterUsers));
+
+  test(
+    "keeps an existing private key that a certificate uses after a generated one",
+    exhaustive,
+    async () => {
+      const certificate = (key: string) => ({
+        c: at(
+          "certificate",
+          "a.crt",
+          `common_name = "a.test"; key_path = "${root}/${key}"; on_remove = "delete"`,
+        ),
+      });
+      const run = createRunner();
+      await run(certificate("generated"));
+      await must(`cp -p ${root}/generated ${root}/mine`);
+      await run(certificate("mine"));
+      await run(certificate("mine"), "destroy -auto-approve");
+      await must(`test -f ${root}/mine`);
+    },
+  );
+
   test.for<readonly [string, ...Readonly<Record<string, Step>>[]]>([
     ["a directory step comes after a file in it", { f: file("x/f"), d: at("directory", "x") }],
     [
@@ -87,6 +131,8 @@ git init -q repository; cd repository; echo a >a; git add a; git -c user.name=a 
       { d: at("directory", "x"), f: file("x/f") },
       { f: file("x/f") },
     ],
+    ["an alternative selects another program", { a: program("/bin/true") }, { a: program("/bin/false") }],
+    ["a locale is the only generated one", { l: ["locale", 'name = "en_US.ISO-8859-1"'] }],
     ["a file moves to another directory", { f: file("x/f") }, { f: file("y/f") }],
     ["a checkout is in a declared directory", { d: at("directory", "x"), g: checkout("x") }],
     ["a checkout fills an existing directory", { g: checkout("real") }, { renamed: checkout("real") }],

@@ -12,7 +12,7 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import { type PlainObject, plainEntries } from "../../values/plain-data.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
-import { inheritProvenance, recordProvenance } from "../claims/provenance.ts";
+import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -25,6 +25,7 @@ import {
   decodePrivate,
   encodePrivate,
   isAnotherMachine,
+  lastApplied,
   noPrivateData,
   type PrivateData,
 } from "../stored/private-data.ts";
@@ -242,7 +243,18 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   const { machine, recreate = false } = before;
   const found = work.context.deliveries.findOriginal(work) ?? before.found;
   const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
-  if (!recreate && !isCreate(request)) return data;
+  if (!recreate && !isCreate(request))
+    return kind.container === undefined
+      ? data
+      : updateProvenance(
+          work,
+          [
+            plainObject(lastApplied(request.prior, decodePrivate(kind.schema, request.plannedPrivate))),
+            desired,
+          ],
+          found,
+          data,
+        );
   const { inheritedPrivate } = request;
   const { begun = false } = decodePlanned(request.plannedPrivate);
   const isCreatedByConn3x =

@@ -138,6 +138,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     prior,
     changing,
     removals,
+    stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
   );
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
   // already matches the configuration.

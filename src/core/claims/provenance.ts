@@ -44,12 +44,13 @@ function getKeys({ context, session, kind }: ProvenanceScope, object: PlainObjec
   const { id, on_remove, state } = object;
   const ownsObject =
     context.sharesOwnership && typeof id === "string" && on_remove !== undefined && state !== "absent";
-  const path = kind.fileEdit?.getPath(object);
+  const container = kind.container?.(object) ?? kind.fileEdit?.getPath(object);
   return {
     object: ownsObject ? [...spell(kind.type, id), ...listEntryKeys(kind, object, names)] : [],
-    container:
-      path !== undefined
-        ? spell("file", removeExtraSlashes(path))
+    container: container?.startsWith("/")
+      ? spell("file", removeExtraSlashes(container))
+      : container !== undefined
+        ? [`${kind.type} container ${container}`]
         : ownsObject
           ? spell(`${kind.type} container`, id)
           : [],
@@ -197,4 +198,17 @@ export function inheritProvenance(
     ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
     ...(parents.length > 0 && { parents }),
   };
+}
+
+/** Returns the private data of an updated instance, with a new origin for its container if the update has changed it. */
+export function updateProvenance(
+  scope: ProvenanceScope,
+  [prior, desired]: readonly [PlainObject, PlainObject],
+  found: ReadResult<unknown>,
+  data: PrivateData,
+): PrivateData {
+  const { container, createsContainer } = scope.kind;
+  if (container?.(prior) === container?.(desired)) return data;
+  const isInherited = getKeys(scope, desired).container.some((key) => getCreatedKeys(scope).has(key));
+  return { ...data, holderMade: isInherited || createsContainer?.(found) === true };
 }

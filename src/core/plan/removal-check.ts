@@ -52,10 +52,9 @@ export async function checkRemoval(
   if (getKeepReason(kind, stored, data) !== undefined) return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
   const unread = { ...emptyCheckResult, needsNoOperation: stored.state === "absent" && !kind.program };
-  if ((kind.removalSettings ?? kind.leftover ?? kind.diffFiles) === undefined) return unread;
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
-    if (context.failedSessions.has(session)) return emptyCheckResult;
+    if (context.failedSessions.has(session)) return unread;
     const look = kind.leftover?.(stored);
     const [checkResult, left, edits, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {

@@ -137,6 +137,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     reach: occupies.reach ?? (occupies.editedFile && "paths"),
     removedNames: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
+    container: occupies.container && ((object) => occupies.container!(requests.object(object))),
     createsContainer:
       createsContainer &&
       ((found) => createsContainer({ facts: factsIfPresent(found), isAbsent: found.state === "absent" })),
@@ -323,7 +324,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     // the host again.
     planCheck:
       plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
-    operate: (object, found, stored, changing, removals) =>
+    operate: (object, found, stored, changing, removals, createdPriorContainer = false) =>
       withFacts(found, { object, phase: "apply", stored }, asRefusal, (facts) => {
         const desired = requests.settings.desired(object, stored !== undefined && found.state === "present");
         const shared = removals?.shared;
@@ -342,7 +343,15 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         });
         if (unmet?.length) return unmet.map(asRefusal);
         const wasSet = requests.isSet(stored ?? {});
-        return definition.apply({ ...request, wasSet, desired, changing, removals, shared });
+        return definition.apply({
+          ...request,
+          wasSet,
+          desired,
+          changing,
+          removals,
+          shared,
+          createdPriorContainer,
+        });
       }),
     remove: (
       object,

@@ -345,6 +345,7 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
     prior?: PlainObject,
     changing?: ChangeContext,
     removals?: PlannedRemovals,
+    createdPriorContainer?: boolean,
   ) => readonly Operation[];
   /**
    * Explains why the host is still not in the desired state after an apply that seemed to succeed. Returns complete
@@ -378,6 +379,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * line is added to. The result is stored so that a destroy can clean that up too.
    */
   readonly createsContainer?: (found: ReadResult<F>) => boolean;
+  /** Returns the absolute path of the object's container, or another name that identifies it within the kind. */
+  readonly container?: (object: PlainObject) => string;
   /**
    * Returns the operations that remove the object, or an empty list if it no longer exists.
    *

@@ -256,6 +256,12 @@ export interface OccupancyHooks<S, F> {
    */
   readonly displaces?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
   /**
+   * Identifies the parent that {@link createsContainer} refers to: by its absolute path if it is a file, and otherwise by
+   * any name that is unique within the kind. Steps with the same container share the record that Conn3x created it, and
+   * an update that changes the container starts a new record. Defaults to {@link editedFile}, or else to the step's ID.
+   */
+  readonly container?: (request: ObjectRequest<S>) => string;
+  /**
    * Returns whether creating the object also creates its parent, such as the file that contains a managed line. The
    * result is passed to `delete` as {@link DeleteRequest.createdContainer}.
    * @param request.facts undefined if the object is absent or unreadable
@@ -581,6 +587,8 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   readonly removals: PlannedRemovals | undefined;
   /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */
   readonly shared?: SharedParts | undefined;
+  /** Whether Conn3x created the container of the prior object. See {@link OccupancyHooks.container}. */
+  readonly createdPriorContainer: boolean;
 }
 
 /** The input of {@link StepDefinition.delete}. */

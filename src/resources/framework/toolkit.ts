@@ -303,3 +303,4 @@ export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";
 export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
+export { listOldValues } from "./old-values.ts";

@@ -43,7 +43,7 @@ import {
   parseKeyLines,
   type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
-import { editSshFile, listSshFilePath, sshFilesLock } from "../shared/openssh/ssh-file.ts";
+import { editSshFile, expandHome, listSshFilePath, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
   checkFileIsUsed,
   checkRevocation,
@@ -90,6 +90,7 @@ export const authorizedKeyKind = defineStep({
     otherPaths: listSshFilePath,
     members: keyMembers,
     provides: keyMembers.declared,
+    container: ({ settings }) => expandHome(getKeyFileId(settings)),
     createsContainer: createsFile,
     claims: ({ settings }) => claimKeys(settings),
     pathClaims: ({ settings, realNames }) => claimKeyFile(settings, realNames),

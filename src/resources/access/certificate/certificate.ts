@@ -22,6 +22,7 @@ import {
   errorAt,
   hasAnyChange,
   knownStrings,
+  listOldValues,
   listRevertedDrift,
   type ModifyRequest,
   missingProgramError,
@@ -79,6 +80,8 @@ step "server" {
     id: pathId,
     // Steps that share a private key run one at a time, so that the key is only generated once.
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
+    // The record is not shared with other certificates, because they may still need the key when this one is removed.
+    container: ({ settings }) => `key ${settings.key_path} of ${settings.path}`,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
     reach: "paths",
     claims: ({ settings, realNames }) => claimCertificate(settings, realNames),
@@ -107,6 +110,9 @@ step "server" {
   preconditions: checkCanIssue,
   plan: {
     modify: planCertificate,
+    sideEffects: ({ changes }) => ({
+      text: listOldValues(changes, "key_path").map((path) => `keeps ${path}, the previous private key`),
+    }),
     needs: ({ planned }) =>
       requireOwnerAndGroup(getKeyFileMetadata(planned)).map((need) => ({
         ...need,

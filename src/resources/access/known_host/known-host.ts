@@ -68,6 +68,7 @@ export const knownHostKind = defineStep({
     },
     lock: sshFilesLock,
     otherPaths: listSshFilePath,
+    container: ({ settings }) => expandHome(locate(settings)),
     createsContainer: createsFile,
     pathClaims: ({ settings, realNames }) =>
       hasUnknown([settings.key, settings.state])

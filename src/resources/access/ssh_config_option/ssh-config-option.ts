@@ -104,6 +104,7 @@ export const sshConfigOptionKind = defineStep({
     },
     lock: sshFilesLock,
     otherPaths: listSshFilePath,
+    container: ({ settings }) => expandHome(locate(settings)),
     createsContainer: createsFile,
     pathClaims: ({ settings, realNames }) =>
       hasUnknown([settings.value, settings.state])

@@ -8,6 +8,7 @@ import {
   getIndentAt,
   insertAt,
   lineEnd,
+  lineStart,
   removeLines,
   splice,
   syntaxError,
@@ -149,9 +150,13 @@ function removeOne(text: string, key: DocumentKeyPath): string | undefined {
     return removeMember(text, getBracedSpan(parent), parent.body.indexOf(statement as AST.TOMLKeyValue));
   const span = getSpan(statement);
   const rest = removeLines(text, span);
-  // A new table is appended after a blank line, which would otherwise be left at the end of the file.
-  const isLastTable = statement.type === "TOMLTable" && text.slice(span.end).trim() === "";
-  return isLastTable ? rest.replace(/\n\n$/, "\n") : rest;
+  const start = lineStart(text, span.start);
+  const [before, after] = [rest.slice(0, start), rest.slice(start)];
+  // `insert` separates a new table, and the first key above a table, from the other content by a blank line.
+  if (before === "") return after.replace(/^\n/, "");
+  if (statement.type !== "TOMLTable" || !before.endsWith("\n\n")) return rest;
+  const isLast = items.every(({ node }) => node.type !== "TOMLTable" || node.range[0] < span.end);
+  return isLast || after.startsWith("\n") ? before.slice(0, -1) + after : rest;
 }
 
 /**

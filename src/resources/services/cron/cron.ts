@@ -20,6 +20,7 @@ import {
   knownEntries,
   missingProgramError,
   type Operation,
+  type Planned,
   type Problems,
   putContent,
   raw,
@@ -27,6 +28,7 @@ import {
   reportReadFailure,
   requireAccounts,
   script,
+  slowScript,
   systemFile,
   type ValidateRequest,
   warningAt,
@@ -37,6 +39,13 @@ import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, matchesJob } from "./job.ts";
 import { type CronSettings, cronSettings } from "./schema.ts";
+
+/** Returns the name of the crontab or the path of the file that contains a job. */
+const getTableName = ({
+  settings: { name, crontab },
+}: {
+  readonly settings: Planned<CronSettings>;
+}): string => (crontab ? `crontab ${crontab}` : cronFile(name));
 
 export const cronKind = defineStep({
   name: "cron",
@@ -58,7 +67,9 @@ export const cronKind = defineStep({
       format: ({ settings: { name, crontab } }) => (crontab ? `${name}:${crontab}` : name),
     },
     paths: [{ pattern: "/etc/cron.d/{name}", unless: "crontab", occupies: wholeFile }],
-    lock: ({ settings: { name, crontab } }) => (crontab ? `crontab ${crontab}` : cronFile(name)),
+    lock: getTableName,
+    container: getTableName,
+    createsContainer: ({ facts }) => facts?.lacksCrontab === true,
   },
   read: {
     query: cronFacts,
@@ -140,11 +151,15 @@ function writeJob({
 function removeJob({
   prior: { name, crontab },
   facts: { table, job },
+  createdContainer: createdCrontab,
 }: DeleteRequest<CronSettings, CronFacts>): readonly Operation[] {
   if (crontab === null) return removeText(table, { path: cronFile(name), follow: false });
-  return job === undefined
-    ? []
-    : [installCrontab(crontab, withEntry(table, matchesJob(name), undefined), false)];
+  if (job === undefined) return [];
+  const rest = withEntry(table, matchesJob(name), undefined);
+  if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, rest, false)];
+  const remove = script`${crontabFunction}
+c3x_crontab ${crontab} -r </dev/null`;
+  return [slowScript(`remove the empty crontab of ${crontab}`, remove, { work: `crontab ${crontab}` })];
 }
 
 /** Matches a `#` that the shell would not treat as the start of a comment. */

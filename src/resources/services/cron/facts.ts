@@ -22,6 +22,8 @@ export interface CronFacts {
   /** The job's file in `/etc/cron.d`, or the entire crontab that contains the job. */
   readonly table: TextFile;
   readonly job: ExistingCronJob | undefined;
+  /** Whether the job belongs in a crontab that the user does not have yet. */
+  readonly lacksCrontab: boolean;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
 }
@@ -53,6 +55,7 @@ done`,
     return {
       table,
       job: file === undefined ? parseCrontab(getFileText(table), name) : readJobFile(file),
+      lacksCrontab: file === undefined && !sections.has(`crontab ${user}`),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
     };

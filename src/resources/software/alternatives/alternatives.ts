@@ -23,6 +23,7 @@ import {
   errorAt,
   knownEntries,
   lines,
+  listOldValues,
   missingProgramError,
   nameImport,
   type Operation,
@@ -57,6 +58,7 @@ export const alternativesKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "packages",
+    container: ({ settings }) => `${settings.name} ${settings.path}`,
     createsContainer: ({ facts }) => facts?.isRegistered === false,
     pathClaims: ({ settings }) => claimLinks(settings),
   },
@@ -67,6 +69,13 @@ export const alternativesKind = defineStep({
     onFailure: reportReadFailure("alternatives group"),
   },
   preconditions: checkCandidate,
+  plan: {
+    sideEffects: ({ planned, changes }) => ({
+      text: listOldValues(planned.link === null ? [] : changes, "path").map(
+        (path) => `unregisters ${path} if this step registered it`,
+      ),
+    }),
+  },
   apply: selectAlternative,
   delete: restoreAutomaticMode,
   import: nameImport,
@@ -170,13 +179,18 @@ const listFollowerLinks = ({
 function selectAlternative({
   desired,
   facts,
+  changing,
+  createdPriorContainer: wasRegistered,
 }: ApplyRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
   const { name } = desired;
   const { group, selected } = facts;
   const path = definiteValue(desired.path) ?? selected;
   if (path === undefined) return [];
   const install = buildInstallArguments(desired, path, group);
-  if (install === undefined && group?.isManual && selected === path) return [];
+  const unregister = listOldValues(wasRegistered && desired.link !== null ? changing?.changes : [], "path")
+    .filter((old) => old !== path && group?.candidates.has(old))
+    .map((old) => script`update-alternatives --remove ${name} ${old}`);
+  if (install === undefined && group?.isManual && selected === path && unregister.length === 0) return [];
   const link = desired.link ?? group!.link;
   const links = [link, ...listFollowerLinks(desired)];
   // Refuse if a regular file exists at one of the link paths. update-alternatives would either only warn (for a new
@@ -184,11 +198,11 @@ function selectAlternative({
   const select = script`for link in ${links}; do
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done
-${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
+${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path} || exit`;
   // Root may later run the selected program, so verify that other users cannot modify it. If a link points to a
   // directory, such as a JDK's home, every file in it is checked.
   const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
-  const body = lines([requireTrustedTrees(targets), select]);
+  const body = lines([requireTrustedTrees(targets), select, ...unregister]);
   return [alternativesOperation(`select ${path} for ${name}`, links, body)];
 }
 

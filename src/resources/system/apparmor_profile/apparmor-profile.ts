@@ -15,6 +15,7 @@ import {
   defineStep,
   didYouMean,
   driftedValues,
+  enterParentDirectory,
   errorAt,
   getFileText,
   ignored,
@@ -74,6 +75,8 @@ export const apparmorProfileKind = defineStep({
       },
     ],
     lock: ({ settings }) => policyPath(settings),
+    otherPaths: ({ settings }) =>
+      Object.values(linkDirectories).map((name) => `${policyDirectory}/${name}/${settings.name}`),
   },
   read: {
     query: apparmorFacts,
@@ -231,7 +234,8 @@ function linkMode(profile: ProfileNameSetting, mode: string): Operation {
     const directory = `${policyDirectory}/${name}`;
     const link = `${directory}/${profile.name}`;
     return linked === mode
-      ? script`mkdir -p ${directory} && ln -sfn ${policyPath(profile)} ${link} || exit`
+      ? script`${enterParentDirectory(link, false, true)}
+ln -sfn ${policyPath(profile)} ${link} || exit`
       : script`rm -f ${link} || exit`;
   });
   return quickScript(`set the mode of ${policyPath(profile)}`, lines(links));

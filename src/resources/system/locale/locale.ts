@@ -28,6 +28,7 @@ import {
   type Problems,
   readShellVariable,
   reportReadFailure,
+  type Script,
   script,
   slowScript,
   splitWords,
@@ -203,10 +204,12 @@ function removeLocale({
     operations.push(...writeList(name, `# ${listed} ${charmap}`, facts));
   const names = [...new Set([name, listed].map(normalizeLocale))];
   if (facts.available && deletes)
-    operations.push(
-      slowScript(`delete the locale ${name}`, script`localedef --delete-from-archive ${names}`, {
-        work: "locales",
-      }),
-    );
+    operations.push(slowScript(`delete the locale ${name}`, deleteFromArchive(names), { work: "locales" }));
   return operations;
 }
+
+/** Returns a script that deletes locales. localedef never shrinks the archive, so an empty archive is removed. */
+const deleteFromArchive = (
+  names: readonly string[],
+): Script => script`localedef --delete-from-archive ${names} || exit
+if rest=$(localedef --list-archive) && [ -z "$rest" ]; then rm -f /usr/lib/locale/locale-archive; fi`;

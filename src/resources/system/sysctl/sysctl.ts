@@ -14,6 +14,7 @@ import {
   type ApplyResult,
   type BatchPredictRequest,
   type Claim,
+  createsFile,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -70,6 +71,8 @@ export const sysctlKind = defineStep({
     lock: ({ settings }) => configPath(settings),
     claims: ({ settings }) => claimAliasedValue(settings),
     pathClaims: ({ settings }) => claimAssignment(settings),
+    container: ({ settings }) => configPath(settings),
+    createsContainer: ({ facts }) => createsFile({ facts: facts?.file }),
   },
   read: {
     query: sysctlFacts,
@@ -270,9 +273,10 @@ function removeLine({
   prior,
   facts: { file },
   isSet,
+  createdContainer,
 }: DeleteRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
   const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
-  // Delete an empty file only if it is the default one. A file with a custom name is kept, because it may be masking a
-  // vendor file of the same name.
-  return writeRemainder(file, rest, systemFile(configPath(prior)), !isSet("file"));
+  // An empty file with a custom name is kept unless Conn3x created it, because it may be masking a vendor file of the
+  // same name.
+  return writeRemainder(file, rest, systemFile(configPath(prior)), createdContainer || !isSet("file"));
 }
