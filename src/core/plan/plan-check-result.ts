@@ -93,5 +93,7 @@ export async function checkRelatedObject(
   const found = await facts.read(session, kind, object, "plan_check");
   // Instances are planned concurrently, so the other instances have recorded their removals by the time the read
   // returns.
-  return evaluate(found, { named: plannedChanges.removedNames(getHostIdentity(session), about) });
+  const host = getHostIdentity(session);
+  const provided = (type: string) => plannedChanges.provided(host, type);
+  return evaluate(found, { named: plannedChanges.removedNames(host, about) }, provided);
 }

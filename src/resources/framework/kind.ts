@@ -411,8 +411,13 @@ export interface HostCheck {
    * Converts the read result into diagnostics. Errors are only reported if the run changes nothing else on the host.
    *
    * @param removals the objects that instances of the type {@link about} will remove
+   * @param provided returns the names that the planned steps of a resource type will create
    */
-  readonly evaluate: (found: ReadResult<unknown>, removals: PlannedRemovals) => readonly Diagnostic[];
+  readonly evaluate: (
+    found: ReadResult<unknown>,
+    removals: PlannedRemovals,
+    provided?: PlanContext["provided"],
+  ) => readonly Diagnostic[];
 }
 
 /**
@@ -428,7 +433,11 @@ export const defineHostCheck = <F, S extends Plain, O>(
   }: {
     readonly object: NoInfer<O>;
     readonly about: string;
-    readonly evaluate: (found: ReadResult<F>, removals: PlannedRemovals) => readonly Diagnostic[];
+    readonly evaluate: (
+      found: ReadResult<F>,
+      removals: PlannedRemovals,
+      provided?: PlanContext["provided"],
+    ) => readonly Diagnostic[];
   },
 ): HostCheck => ({ kind, object, about, evaluate }) as unknown as HostCheck;
 

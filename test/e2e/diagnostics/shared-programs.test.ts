@@ -89,6 +89,11 @@ describeLab("diagnostic codes about programs and units", () => {
     detail: "is an alias of ssh.service",
   });
 
+  triggers("service_action", "service-not-found", {
+    settings: 'name = "lab-wbe"; action = "reload"',
+    detail: 'Did you mean "lab-web',
+  });
+
   const stopsSsh = "The SSH server will be stopped";
   triggers("service", "login-access-removed", {
     settings: 'name = "ssh"; running = false',

@@ -12,10 +12,12 @@ import {
   type Diagnostic,
   defineAction,
   defineHostCheck,
-  errorDiagnostic,
+  errorAt,
   type HostCheck,
+  markPersistentIfMisspelled,
   type Operation,
   oneOf,
+  type PlanContext,
   type ReadResult,
   runAgainOnTriggers,
   runningServiceKey,
@@ -52,7 +54,7 @@ type ResolvedServiceActionSettings = Settings<ServiceActionSettings>;
 export const serviceActionKind = defineAction({
   name: "service",
   description:
-    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan checks that the service exists and supports reloading. For a restart, the plan does not read the host. Removing the handler does not change the host.",
+    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host. Removing the handler does not change the host.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -90,15 +92,24 @@ function checkReload({
 }: ValidateRequest<ServiceActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
-  const evaluate = (found: ReadResult<ServiceFacts>): readonly Diagnostic[] => {
+  const evaluate = (
+    found: ReadResult<ServiceFacts>,
+    _removals: unknown,
+    provided?: PlanContext["provided"],
+  ): readonly Diagnostic[] => {
     if (found.state !== "present") return [];
-    const { exists, running, canReload } = found.facts;
-    if (!exists)
-      return [
-        errorDiagnostic("service-not-found", "Service not found", describeMissingService(name, found.facts), {
-          attribute: at("name"),
-        }),
-      ];
+    const { exists, running, canReload, similar } = found.facts;
+    if (!exists) {
+      // The plan hides ordinary errors of a handler, because the step that notifies it always changes the host.
+      const mayBeInstalled = ["conn3x_package", "conn3x_systemd_unit"].some((type) => provided?.(type).size);
+      const error = errorAt(
+        "name",
+        "service-not-found",
+        "Service not found",
+        describeMissingService(name, found.facts),
+      );
+      return [markPersistentIfMisspelled(similar !== undefined && !mayBeInstalled, error)];
+    }
     return running && canReload === false ? [reloadUnsupportedWarning(name)] : [];
   };
   return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, evaluate });

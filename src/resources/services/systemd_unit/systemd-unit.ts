@@ -79,6 +79,7 @@ handler "restart" {
   settings: unitSettings,
   validate: validateUnit,
   occupies: {
+    provides: ({ settings }) => (settings.drop_in === null ? [settings.name] : []),
     id: { from: ["name", "drop_in"], format: ({ settings }) => fileName(settings) },
     paths: [
       { pattern: `${unitDirectory}/{name}`, unless: "drop_in", occupies: wholeFile },
