@@ -59,6 +59,10 @@ describeLab("diagnostic codes of containers", () => {
       settings: `${web}; environment = { A = "1\\r\\n2" }`,
       detail: "Podman converts CR LF to LF",
     });
+    triggers("container", "referenced-object-not-found", {
+      settings: `${web}; networks = ["missing"]`,
+      detail: 'The network "missing"',
+    });
     triggers("container_network", "in-place-update-unsupported", {
       setUp: "podman network create used; podman create --name member --network used localhost/web:1",
       settings: 'name = "used"; internal = true',

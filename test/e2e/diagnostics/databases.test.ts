@@ -50,6 +50,18 @@ describeLab("diagnostic codes of databases", () => {
       settings: 'name = "root"; locked = true',
       detail: "the account that Conn3x uses",
     });
+    triggers("mysql_user", "referenced-object-not-found", {
+      settings: 'name = "app"; plugin = "unix_sockte"',
+      detail: 'Did you mean "unix_socket"',
+    });
+    triggers("mysql_database", "referenced-object-not-found", {
+      settings: 'name = "wiki"; character_set = "utf8mb5"',
+      detail: 'The character set "utf8mb5"',
+    });
+    triggers("mysql_grant", "referenced-object-not-found", {
+      settings: 'user = "nobody"; database = "mysql"; privileges = ["SELECT"]',
+      detail: "in user does not exist",
+    });
     triggers("mysql_database", "system-database", {
       settings: 'name = "mysql"; state = "absent"',
       detail: "Conn3x will not drop it",
@@ -68,6 +80,18 @@ describeLab("diagnostic codes of databases", () => {
       setUp: psql("CREATE DATABASE wiki TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'"),
       settings: 'name = "wiki"; encoding = "LATIN1"',
       detail: "The encoding of the existing database is UTF8",
+    });
+    triggers("postgresql_role", "referenced-object-not-found", {
+      settings: 'name = "app"; member_of = ["pg_monitr"]',
+      detail: 'Did you mean "pg_monitor"',
+    });
+    triggers("postgresql_database", "referenced-object-not-found", {
+      settings: 'name = "shop"; owner = "postgers"',
+      detail: 'Did you mean "postgres"',
+    });
+    triggers("postgresql_grant", "referenced-object-not-found", {
+      settings: 'role = "pg_monitr"; database = "postgres"; on = "database"; privileges = ["CONNECT"]',
+      detail: 'Did you mean "pg_monitor"',
     });
     triggers("postgresql_database", "system-database", {
       settings: 'name = "template1"; state = "absent"',

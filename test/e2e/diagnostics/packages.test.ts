@@ -83,6 +83,10 @@ describeLab("diagnostic codes of packages", () => {
     settings: 'name = "jq"; state = "absent"; version = "1.0"',
     detail: "cannot have a version",
   });
+  triggers("package", "login-access-removed", {
+    settings: 'name = "openssh-server"; state = "absent"',
+    detail: "openssh-server (the SSH server)",
+  });
   triggers("package", "unknown-package", {
     settings: 'name = "conn3x-dmeo"',
     detail: 'Did you mean "conn3x-demo"',

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { serverUrl, unpackScript } from "../software/software-fixture.ts";
-import { type DiagnosticCase, defineDiagnosticCases, step } from "./diagnostic-cases.ts";
+import { type DiagnosticCase, defineDiagnosticCases } from "./diagnostic-cases.ts";
 
 /** A kind's settings apart from the path, and the content of a file that those settings would change. */
 interface Subject {
@@ -54,12 +54,8 @@ const fifo = (subject: Subject) =>
 const occupied = (subject: Subject, script = "mkfifo $path") =>
   atPath("/srv/case/f", subject, script, "/srv/case/f is ");
 
-/** The earlier command could resolve the problem, so only the apply reports it. */
-const squatted = (subject: Subject, script: string): DiagnosticCase => ({
-  ...atPath("/tmp/case", subject, `${script}; chown -R plain $path`, "/tmp/case (owner plain"),
-  before: step("earlier", "command", 'run = "true"'),
-  phase: "apply",
-});
+const squatted = (subject: Subject, script: string) =>
+  atPath("/tmp/case", subject, `${script}; chown -R plain $path`, "/tmp/case (owner plain");
 
 /** Returns a case for a kind that has no `path` setting, in which a directory takes the place of its file. */
 const directoryAt = (path: string, settings: string): DiagnosticCase => ({
@@ -153,9 +149,7 @@ describeLab("diagnostic codes about paths", () => {
 
   const homeless = (settings: string): DiagnosticCase => ({
     setUp: "useradd homeless",
-    before: step("earlier", "command", 'run = "true"'),
     settings: `user = "homeless"; ${settings}`,
-    phase: "apply",
     detail: "its home directory does not exist",
     cleanUp: "userdel homeless",
   });

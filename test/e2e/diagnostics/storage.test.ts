@@ -26,6 +26,10 @@ describeLab("diagnostic codes of storage", () => {
     settings: `device = "${disk}"; type = "vfat"; grow = true`,
     detail: "cannot grow this type",
   });
+  triggers("filesystem", "program-not-installed", {
+    settings: `device = "${disk}"; type = "vfat"`,
+    detail: "mkfs.vfat is not installed",
+  });
   triggers("filesystem", "device-not-found", {
     settings: 'device = "/dev/lab/z"; type = "ext4"',
     detail: "/dev/lab/z does not exist",

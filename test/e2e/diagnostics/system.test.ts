@@ -41,6 +41,11 @@ describeLab("diagnostic codes of system settings", () => {
     settings: 'mode = "enforcing"',
     detail: 'First apply mode = "permissive"',
   });
+  triggers("selinux", "program-not-installed", {
+    ...withDisabledSelinux,
+    settings: 'files = "/srv/web"; type = "httpd_sys_content_t"',
+    detail: "semanage is not installed",
+  });
   triggers("selinux", "selinux-mode-requires-reboot", {
     ...withDisabledSelinux,
     settings: 'mode = "permissive"',
