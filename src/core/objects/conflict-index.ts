@@ -20,6 +20,7 @@ import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./pa
 import type { PlannedInstance } from "./planned-instance.ts";
 import { resolvePlannedLinks } from "./planned-symlinks.ts";
 import { findPurgeConflicts, traversesDirectory } from "./purge-conflicts.ts";
+import { findUnlistedFileConflicts } from "./unlisted-file-conflicts.ts";
 
 /** An index of planned instances that detects conflicts as the instances are added. */
 export interface ObjectConflictDetector {
@@ -128,6 +129,7 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
     ...findPurgeConflicts(claims),
     ...findDeliveryConflicts(claims),
     ...findAclMaskConflicts(claims),
+    ...findUnlistedFileConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
   return direct.length > 0

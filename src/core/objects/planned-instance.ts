@@ -30,6 +30,8 @@ export interface PlannedInstance {
         readonly allPredecessors: readonly string[];
       }
     | undefined;
+  /** The refreshed object with sensitivity marks removed, or undefined if there is none. */
+  readonly existing?: { readonly object: Value } | undefined;
   /** The planned action, or undefined if the instance has not been planned yet. */
   readonly decision?: { readonly action: string };
   /**

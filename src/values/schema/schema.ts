@@ -202,6 +202,8 @@ export interface Occupant<N extends string = string> {
   readonly grants?: { readonly permissions: string; readonly recurses: boolean };
   /** Set if later steps may edit the files of this step. Lists the settings that provide the content of those files. */
   readonly delivers?: readonly string[];
+  /** The attribute that lists the delivered files that have changed on the host, by absolute or relative path. */
+  readonly restores?: string;
   /**
    * Defined for steps that copy a known list of entries into this directory. Returns the entries by relative path. The
    * result is empty while the list is unknown.

@@ -44,6 +44,7 @@ function toPlannedInstances(
       subject: { address, circuit, member, ownKey, host },
       loaded: configured,
       decision,
+      existing: { object: unmarkDeep(change.before).value },
       ...wants,
     },
   ];

@@ -34,7 +34,13 @@ const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as c
 
 export const gitSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true, delivers: ["path"] })),
+    ...absolutePath(() => ({
+      fileType: "directory",
+      followsLinks: true,
+      fills: true,
+      delivers: ["path"],
+      restores: "modified",
+    })),
     inheritsHostValue: true,
   } as const,
   url: string({

@@ -1,0 +1,61 @@
+/** Tests that steps which would undo the files of an `archive` or `git` step, or an ACL entry, are rejected. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { runInProcess } from "../diagnostics/run-in-process.ts";
+import { converge, deliverers, publish, setUpDeliverers } from "./deliverers.ts";
+
+const rivals = {
+  ...deliverers,
+  absent: (root: string) => `absent {\npath = "${root}/app.conf"\n}`,
+  neighbour: (root: string) => `file {\npath = "${root}/other.conf"\ncontent = "x"\n}`,
+};
+
+describeLab("conflicts with delivered files", () => {
+  const lab = labHosts(1);
+  beforeAll(() => lab.hosts[0]!.must(setUpDeliverers));
+
+  for (const [deliverer, rival, tags] of [
+    ["archive", "file", []],
+    ["archive", "tree", ["exhaustive"]],
+    ["archive", "absent", ["exhaustive"]],
+    ["archive", "neighbour", ["exhaustive"]],
+    ["git", "fragments", ["exhaustive"]],
+  ] as const)
+    test(`compares ${deliverer} with ${rival} before it restores a file`, { tags: [...tags] }, async () => {
+      const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${rival}`];
+      const { directory } = createCircuitFixture(
+        lab,
+        `step "deliver" {\n${deliverers[deliverer](root)}\n}\nstep "rival" {\n${rivals[rival](root)}\n}`,
+      );
+      await publish(host, directory, root, "a=1\n");
+      writeFileSync(join(directory, "site/app.conf"), "a=22\n");
+      expect(await runInProcess(directory, "apply", "-auto-approve")).toMatchObject({ status: 0 });
+      if (rival === "neighbour") {
+        await host.must(`echo drift >>${root}/app.conf`);
+        return converge(directory);
+      }
+      expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+        { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
+      ]);
+      if (deliverer !== "git") return;
+      const circuit = join(directory, "main.circuit.hcl");
+      writeFileSync(circuit, readFileSync(circuit, "utf8").replace('"discard"', '"keep"'));
+      await converge(directory);
+    });
+
+  test.for([
+    ["0640", "rw", ["conflicting-path-attributes"]],
+    ["0660", "rw", []],
+  ] as const)("compares the mode %s with an ACL entry that grants %s", async ([mode, granted, codes]) => {
+    const { directory } = createCircuitFixture(
+      lab,
+      `step "file" {\nfile {\npath = "/srv/masked"\ncontent = "a"\nmode = "${mode}"\n}\n}
+step "acl" {\nacl {\npath = "/srv/masked"\nentry = "user:plain"\npermissions = "${granted}"\n}\n}`,
+    );
+    const { diagnostics } = await runInProcess(directory, "plan");
+    expect(diagnostics.map(({ code }) => code)).toEqual(codes);
+  });
+});
