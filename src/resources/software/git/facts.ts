@@ -1,6 +1,6 @@
 /**
- * @module Reads the status of checkouts, running git as each checkout's owner, and lists the references of their remote
- * repositories. See "Porcelain Format Version 2" in git-status(1), and git-ls-remote(1).
+ * @module Reads the status of checkouts, running git as each checkout's owner. See "Porcelain Format Version 2" in
+ * git-status(1).
  */
 
 import {
@@ -8,10 +8,7 @@ import {
   checkOwnedPath,
   definiteValue,
   type EntryOwnership,
-  enterDirectory,
   type FactQuery,
-  type FollowUpHooks,
-  isPlanRead,
   lines,
   type Planned,
   parseFailureCause,
@@ -21,7 +18,6 @@ import {
   quote,
   type ReadResult,
   type ResolvedDirectory,
-  ResponseError,
   raw,
   removeExtraSlashes,
   reportSlowRead,
@@ -57,6 +53,8 @@ export interface GitFacts extends ResolvedDirectory {
    * successfully.
    */
   readonly remote?: ReadonlyMap<string, string>;
+  /** The default branch of the remote repository. It is only read during a refresh, and if `ref` is not set. */
+  readonly defaultBranch?: string | undefined;
 }
 
 export type GitQueryKey = readonly [path: string, owner: string, ...editedNames: string[]];
@@ -212,62 +210,3 @@ function parseCheckout(printed: readonly string[]): GitCheckoutStatus | undefine
     staleSubmodules: [...new Set(all(/^(?:1 .. S(?:\S+ ){6}|-[0-9a-f]+ )(.*)/))],
   };
 }
-
-/** The timeout for listing the references of a remote repository, in seconds. */
-const listTimeout = 60;
-
-/** Wraps the script that lists one branch, so that it fails if the branch was renamed or deleted in the repository. */
-const requireBranch = (branch: string, list: Script): Script => script`listed=$(
-${list}
-) || exit
-[ -n "$listed" ] || { printf '%s\n' ${`the branch "${branch}" no longer exists there, so the checkout receives no updates. Set ref to an existing branch, or set update = false`} >&2; exit 1; }
-printf '%s\n' "$listed"`;
-
-/**
- * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch, whereas a plan reads
- * all of them to validate `ref`. Failures during a plan are ignored, because an earlier step may set up access during
- * the apply.
- */
-export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
-  buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
-    const url = definiteValue(settings.url);
-    const ref = definiteValue(settings.ref);
-    const branch = definiteValue(settings.branch);
-    if (!hasGit || url === undefined) return undefined;
-    const requireTrust = script`${gitTrustChecks}
-${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
-c3x_require_trusted_url ${url} || exit`;
-    const list = (names: readonly string[]) =>
-      lines([
-        checkout === undefined
-          ? script`${asOwnerFunctions}
-cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
-[ "$(id -u)" = 0 ] || c3x_user=`
-          : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
-        script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, allowRootOwnedRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
-      ]);
-    if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
-      return {
-        type: "slow",
-        script: requireBranch(branch, list([`refs/heads/${branch}`])),
-        timeout: listTimeout,
-      };
-    if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
-      return {
-        type: "slow",
-        script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
-        timeout: listTimeout,
-      };
-    return undefined;
-  },
-  parse({ response: { status: exit, stdout, stderr }, facts }) {
-    if (exit !== 0)
-      throw new ResponseError(
-        `cannot be compared with the remote repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
-      );
-    const rows = [...stdout.toString("utf8").matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)$/gm)];
-    return rows.length === 0
-      ? facts
-      : { ...facts, remote: new Map(rows.map(([, commit, name]) => [name!, commit!])) };
-  },
-};

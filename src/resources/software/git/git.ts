@@ -64,15 +64,9 @@ import {
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
 import { gitDelivery, listEditedFiles, restoreEditedFiles } from "./delivery.ts";
-import {
-  type GitCheckoutStatus,
-  type GitFacts,
-  gitEnvironment,
-  gitFacts,
-  gitTrustChecks,
-  remoteReferences,
-} from "./facts.ts";
+import { type GitCheckoutStatus, type GitFacts, gitEnvironment, gitFacts, gitTrustChecks } from "./facts.ts";
 import isDisposableScript from "./is-disposable.sh";
+import { remoteReferences, warnOfMovedRef } from "./remote.ts";
 import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
 export const gitKind = defineStep({
@@ -105,6 +99,7 @@ export const gitKind = defineStep({
     followUp: remoteReferences,
     exists: ({ facts }) => facts.checkout !== undefined,
     values: readValues,
+    warnings: warnOfMovedRef,
     differences: {
       upstream: ({ found: { upstream } }) =>
         typeof upstream === "string"

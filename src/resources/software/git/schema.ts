@@ -69,7 +69,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to follow the branch. If this is `true`, every plan queries the repository for the latest commit of the branch. A tag or commit that is already checked out needs no network access. Defaults to `true`.",
+      "Whether to follow the branch. If this is `true`, every plan queries the repository for the latest commit of the branch. For a tag, the plan warns if the tag has moved, and ignores an unreachable repository. A commit that is already checked out needs no network access. Defaults to `true`.",
   }),
   depth: number({
     optional: true,

@@ -1,0 +1,118 @@
+/** @module Lists the references of a checkout's remote repository, and compares them with the checkout. See git-ls-remote(1). */
+import {
+  definiteValue,
+  enterDirectory,
+  excerpt,
+  type FollowUpHooks,
+  isPlanRead,
+  lines,
+  type Problems,
+  type ReadRequest,
+  ResponseError,
+  raw,
+  type Script,
+  script,
+  warningAt,
+} from "../../framework/index.ts";
+import { asOwnerFunctions } from "../shared/run-as-owner.ts";
+import { allowRootOwnedRepository, type GitFacts, gitEnvironment, gitTrustChecks } from "./facts.ts";
+import { type GitSettings, isCommit } from "./schema.ts";
+
+/** The timeout for listing the references of a remote repository, in seconds. */
+const listTimeout = 60;
+
+/** Limits an optional listing to a few seconds. */
+const shortLimit = raw("! command -v timeout >/dev/null || c3x_limit='timeout -s KILL 10'; ");
+
+/** Wraps the script that lists one branch, so that it fails if the branch was renamed or deleted in the repository. */
+const requireBranch = (branch: string, list: Script): Script => script`listed=$(
+${list}
+) || exit
+case $listed in *${`\trefs/heads/${branch}`}*) ;; *) printf '%s\n' ${`the branch "${branch}" no longer exists there, so the checkout receives no updates. Set ref to an existing branch, or set update = false`} >&2; exit 1 ;; esac
+printf '%s\n' "$listed"`;
+
+/**
+ * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch or tag, whereas a plan reads
+ * all of them to validate `ref`. Failures during a plan are ignored, because an earlier step may set up access during
+ * the apply.
+ */
+export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
+  buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
+    const url = definiteValue(settings.url);
+    const ref = definiteValue(settings.ref);
+    const branch = definiteValue(settings.branch);
+    if (!hasGit || url === undefined) return undefined;
+    const requireTrust = script`${gitTrustChecks}
+${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
+c3x_require_trusted_url ${url} || exit`;
+    const list = (names: readonly string[], limit = raw("")) =>
+      lines([
+        checkout === undefined
+          ? script`${asOwnerFunctions}
+cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
+[ "$(id -u)" = 0 ] || c3x_user=`
+          : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
+        script`${limit}c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, allowRootOwnedRepository(url), script`git ls-remote --symref \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+      ]);
+    if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
+      return {
+        type: "slow",
+        script: requireBranch(branch, list([`refs/heads/${branch}`, ...(ref === undefined ? ["HEAD"] : [])])),
+        timeout: listTimeout,
+      };
+    // A checkout of a tag must not depend on the network, so failures are ignored.
+    if (
+      purpose === "refresh" &&
+      checkout?.branch === null &&
+      branch === undefined &&
+      ref !== undefined &&
+      !isCommit(ref) &&
+      settings.update !== false
+    )
+      return {
+        type: "slow",
+        script: script`(${list([ref, `${ref}^{}`], shortLimit)}) 2>/dev/null || :`,
+        timeout: listTimeout,
+      };
+    if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
+      return {
+        type: "slow",
+        script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
+        timeout: listTimeout,
+      };
+    return undefined;
+  },
+  parse({ response: { status: exit, stdout, stderr }, facts }) {
+    if (exit !== 0)
+      throw new ResponseError(
+        `cannot be compared with the remote repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
+      );
+    const text = stdout.toString("utf8");
+    // The commit of an annotated tag follows the tag object, and replaces it.
+    const rows = [...text.matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)(?:\^\{\})?$/gm)];
+    const defaultBranch = /^ref: refs\/heads\/(\S+)\tHEAD$/m.exec(text)?.[1];
+    return rows.length === 0
+      ? facts
+      : { ...facts, defaultBranch, remote: new Map(rows.map(([, commit, name]) => [name!, commit!])) };
+  },
+};
+
+/** Warns if `ref` now selects other code than the checkout, which follows only the commits of its branch. */
+export function warnOfMovedRef({
+  settings: { ref, branch, commit },
+  facts: { remote, defaultBranch },
+}: ReadRequest<GitSettings, GitFacts>): Problems {
+  const warn = (detail: string) => [warningAt("ref", "git-ref-moved", "Git reference has moved", detail)];
+  if (branch !== null)
+    return defaultBranch === undefined || defaultBranch === branch
+      ? []
+      : warn(
+          `The default branch of the repository is now "${excerpt(defaultBranch)}", but the checkout follows "${excerpt(branch)}". Set ref to the branch that you want to deploy.`,
+        );
+  const latest = remote?.get(`refs/tags/${ref}`) ?? remote?.get(ref ?? "HEAD");
+  return latest === undefined || latest === commit
+    ? []
+    : warn(
+        `The reference now points to commit ${latest}, but the checkout stays at ${commit}. Set ref to the commit that you want to deploy, or set update = false.`,
+      );
+}
