@@ -304,3 +304,4 @@ export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../val
 export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
 export { listOldValues } from "./old-values.ts";
+export { defineSiblingsQuery, type FileWithSiblings, type SiblingLine } from "./text/sibling-lines.ts";

@@ -18,10 +18,12 @@ import {
   buildSectionsScript,
   type CheckRequest,
   type Diagnostic,
+  defineSiblingsQuery,
   defineStep,
   definiteValue,
   errorAt,
   type FactQuery,
+  type FileWithSiblings,
   type FollowUpHooks,
   fileUnlessAbsent,
   getFileText,
@@ -34,7 +36,6 @@ import {
   nameImport,
   type Operation,
   type PartialValues,
-  type PathQueryKey,
   type PlanContext,
   type Planned,
   type Problems,
@@ -48,21 +49,27 @@ import {
   redactPrivateText,
   renderedFileHooks,
   script,
-  type TextFile,
   type ValidateRequest,
-  warningAt,
 } from "../../framework/index.ts";
+import {
+  buildPolicyProbe,
+  findPolicyOverride,
+  listLaterFiles,
+  overrideWarning,
+  sudoersFiles,
+  warnIfNotIncluded,
+} from "./overrides.ts";
 import { listRuleAccounts, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 import { findGrant } from "./shell-access.ts";
 
-export interface SudoersFacts extends TextFile {
+export interface SudoersFacts extends FileWithSiblings {
+  /** The effect of a later rule that overrides the file. It is only determined during a refresh. */
+  readonly override?: string | undefined;
   /** Additional host data for plan-time checks, such as visudo errors. It is only fetched when a change is planned. */
   readonly host?: {
     readonly database: AccountDatabase;
     readonly hasSudo: boolean;
-    /** Whether `/etc/sudoers` includes `/etc/sudoers.d`. It is assumed to be true if `/etc/sudoers` cannot be read. */
-    readonly isIncluded: boolean;
     /** The errors that visudo reported for the desired content. */
     readonly configErrors: readonly string[];
   };
@@ -85,13 +92,18 @@ const fileHooks = renderedFileHooks({
   }),
 });
 
-const query: FactQuery<SudoersFacts, PathQueryKey, Planned<SudoersSettings>> = fileHooks.read.query;
+const query: FactQuery<SudoersFacts, string, Planned<SudoersSettings>> = defineSiblingsQuery(
+  getSudoersPath,
+  sudoersFiles,
+);
 
 const followUp: FollowUpHooks<SudoersSettings, SudoersFacts> = {
-  buildProbe({ settings, purpose }) {
+  buildProbe({ settings, facts, purpose }) {
+    const path = getSudoersPath(settings);
+    if (purpose === "refresh" && listLaterFiles(path, facts.siblings).length > 0)
+      return buildPolicyProbe(path);
     if (!isPlanRead(purpose)) return undefined;
-    const probeScript = script`c3x_show_as main /etc/sudoers
-c3x_programs visudo
+    const probeScript = script`c3x_programs visudo
 if c3x_has visudo; then
   verdict=$(printf %s ${definiteValue(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
 fi`;
@@ -103,11 +115,10 @@ fi`;
   },
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
-    const main = sections.lines("main");
+    if (sections.has("policy")) return { ...facts, override: findPolicyOverride(sections) };
     const host = {
       database: parseAccounts(sections),
       hasSudo: sections.hasProgram("visudo"),
-      isIncluded: main.length === 0 || main.some((line) => /^\s*[#@]includedir\s.*sudoers\.d/.test(line)),
       // Keep only visudo's error messages. The sudoers lines that it echoes may be sensitive.
       configErrors: sections.lines("objection").flatMap((line) => /stdin:(\d+:.*)$/.exec(line)?.[1] ?? []),
     };
@@ -139,6 +150,7 @@ export const sudoersKind = defineStep({
     followUp,
     exists: ({ settings, facts }) => facts.content !== undefined || isDesiredAbsent(settings),
     values: readValues,
+    warnings: warnIfIneffective,
     onFailure: refuseUnreadable,
   },
   plan: {
@@ -202,6 +214,17 @@ function readValues({
   return { rendered: redactPrivateText(facts, settings.rendered) ?? text };
 }
 
+function warnIfIneffective({
+  settings,
+  facts: { siblings, override },
+}: ReadRequest<SudoersSettings, SudoersFacts>): Problems {
+  if (isDesiredAbsent(settings)) return [];
+  const path = getSudoersPath(settings);
+  return override === undefined
+    ? warnIfNotIncluded(siblings)
+    : [overrideWarning(path, override, listLaterFiles(path, siblings))];
+}
+
 function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Problems {
   if (isDesiredAbsent(config) || knownSettings(config, ["state", ...renderedFrom]) === null) return [];
   if (config.content !== null)
@@ -230,26 +253,19 @@ function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Prob
 
 function checkSudoersPlan({
   planned,
+  prior,
   facts,
   context,
 }: CheckRequest<SudoersSettings, SudoersFacts>): Problems {
   if (facts.host === undefined) return [];
-  const { database, hasSudo, isIncluded, configErrors } = facts.host;
+  const { database, hasSudo, configErrors } = facts.host;
   const lockoutWarnings = warnAboutSudoLockout(planned, getFileText(facts), database, context);
   if (isDesiredAbsent(planned)) return lockoutWarnings;
 
   return [
     ...(hasSudo ? [] : [missingProgramError("name", "visudo", "the package sudo")]),
-    ...(isIncluded
-      ? []
-      : [
-          warningAt(
-            "name",
-            "sudoers-rule-ineffective",
-            "Sudoers rule has no effect",
-            'The file /etc/sudoers on the host does not contain the line "@includedir /etc/sudoers.d", so sudo ignores this rule. Add that line in an earlier step.',
-          ),
-        ]),
+    // The refresh has already checked an existing step.
+    ...(prior === undefined ? warnIfNotIncluded(facts.siblings) : []),
     ...configErrors.map((configError) =>
       persistentErrorAt(
         "name",

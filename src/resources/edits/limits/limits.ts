@@ -20,14 +20,15 @@ import {
   type Claim,
   type Config,
   type Diagnostic,
+  defineSiblingsQuery,
   defineStep,
   errorDiagnostic,
   type FactQuery,
+  type FileWithSiblings,
   getFileText,
   isPlanRead,
   knownEntries,
   nameImport,
-  type PathQueryKey,
   type Plain,
   type Planned,
   parseAccounts,
@@ -37,13 +38,13 @@ import {
   renderedFileHooks,
   type Settings,
   script,
-  type TextFile,
   Unknown,
 } from "../../framework/index.ts";
 import { findLockouts } from "./lockout.ts";
+import { limitsFiles, warnOfOverrides } from "./overrides.ts";
 import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from "./schema.ts";
 
-interface LimitsFacts extends TextFile {
+interface LimitsFacts extends FileWithSiblings {
   /**
    * The value of the kernel parameter `fs.nr_open`, which caps the `nofile` limit. It is fetched when a change is
    * planned or applied, but not during a refresh.
@@ -69,7 +70,10 @@ const file = renderedFileHooks({
   target: ({ name }: { readonly name: string }) => ({ path: limitsPath(name), follow: true }),
 });
 
-const query: FactQuery<LimitsFacts, PathQueryKey, Planned<LimitsSettings>> = file.read.query;
+const query: FactQuery<LimitsFacts, string, Planned<LimitsSettings>> = defineSiblingsQuery(
+  ({ name }) => limitsPath(name),
+  limitsFiles,
+);
 
 export const limitsKind = defineStep({
   name: "limits",
@@ -125,12 +129,15 @@ export const limitsKind = defineStep({
       ...(request.isImport && parseLimits(getFileText(request.facts))),
       ...file.read.values(request),
     }),
+    warnings: ({ settings, facts }) => warnOfOverrides(settings, facts.siblings),
   },
   plan: {
     modify: ({ diff }) => planRenderedText(diff, { settings: limitsSettings, from: renderedFrom, render }),
     editedFiles: ({ settings, facts }) => ({ [limitsPath(settings.name)]: facts }),
     needs: ({ planned }) => requireDomainAccount(planned),
-    check: ({ planned, facts, context }) => [
+    check: ({ planned, prior, facts, context }) => [
+      // The refresh has already checked an existing step.
+      ...(prior === undefined ? warnOfOverrides(planned, facts.siblings) : []),
       ...checkOpenFiles(planned, facts).map(({ code, summary, detail }) =>
         errorDiagnostic(code, summary, detail),
       ),
