@@ -42,6 +42,10 @@ export interface ServiceFacts {
   readonly also?: readonly string[];
   /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
   readonly fileState?: string;
+  /** The file from which systemd has loaded the unit. */
+  readonly fragment?: string;
+  /** The drop-ins that systemd has loaded for the unit, in the order in which it applies them. */
+  readonly dropIns?: readonly string[];
   /**
    * The exit status and last log lines of the service, from {@link InitSystem.queryLastRun}. They are fetched only if
    * the service stopped right after starting, to explain the failure.

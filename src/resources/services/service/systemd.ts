@@ -7,6 +7,7 @@ import {
   raw,
   type Script,
   script,
+  splitWords,
   type UnitProperties,
 } from "../../framework/index.ts";
 import { oldFilesFunction, reloadUnitsIfChanged } from "./daemon-reload-check.ts";
@@ -49,6 +50,8 @@ const properties = [
   "InactiveEnterTimestampMonotonic",
   "CanReload",
   "TriggeredBy",
+  "FragmentPath",
+  "DropInPaths",
 ];
 
 /**
@@ -264,6 +267,7 @@ function toServiceFacts(
   const fileState = show.get("UnitFileState") ?? "";
   const notFound = loadState === "not-found";
   const id = show.get("Id");
+  const fragment = show.get("FragmentPath");
   const hasScript = linked.scripts.has(name);
   // systemd generates a unit for each SysV init script, and its /etc/rc?.d links determine whether it is enabled. A
   // newly installed script has no unit until the next daemon-reload.
@@ -271,6 +275,7 @@ function toServiceFacts(
   return {
     init: "systemd",
     ...(id === undefined || id === "" ? {} : { id }),
+    ...(fragment && { fragment, dropIns: splitWords(show.get("DropInPaths") ?? "") }),
     exists: !notFound || hasScript,
     running: isRunning(show),
     ...(isIdle(show) ? { idle: true as const } : {}),

@@ -13,6 +13,20 @@ export interface UnitFacts {
   readonly files: readonly TextFile[];
   /** The state of the unit, or undefined if the host does not run systemd. */
   readonly unit: ServiceFacts | undefined;
+  /** The sources of the unit of each file. It is undefined if the host does not run systemd. */
+  readonly sources?: readonly UnitSources[];
+  /** The content of the drop-ins that may override the files, by path. It is only read during a refresh. */
+  readonly dropIns?: ReadonlyMap<string, string>;
+}
+
+/** The files from which systemd loads the unit that a managed file belongs to. */
+export interface UnitSources {
+  /** The path of the managed file, relative to {@link unitDirectory}. */
+  readonly file: string;
+  readonly isMasked: boolean;
+  readonly fragment: string;
+  /** The loaded drop-ins, and those in {@link unitDirectory} that the next reload or boot will load. */
+  readonly dropIns: readonly string[];
 }
 
 /** The name of a unit, followed by the paths of the files to read, relative to {@link unitDirectory}. */
@@ -26,21 +40,44 @@ export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
  */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 
-const loadableNames = (subjects: readonly UnitQueryKey[]) => subjects.map(([unit]) => loadableName(unit));
+/** Returns the name of the unit that a unit file or drop-in belongs to. */
+const getUnit = (file: string): string => loadableName(file.replace(/\.d\/.*/, ""));
+
+const listUnits = (subjects: readonly UnitQueryKey[]) => [...new Set(subjects.flat().map(getUnit))];
+
+type UnitStates = Omit<UnitFacts, "files">;
+
+function parseUnits(output: string, subjects: readonly UnitQueryKey[]): readonly UnitStates[] {
+  if (output === "") return subjects.map(() => ({ unit: undefined }));
+  const names = listUnits(subjects);
+  const units = new Map(systemd.parse(output, names).map((facts, i) => [names[i], facts]));
+  const written = output.match(/(?<=^drop-in ).*/gm) ?? [];
+  const toSources = (file: string): UnitSources => {
+    const { masked, fragment = "", dropIns = [] } = units.get(getUnit(file))!;
+    const own = written.filter((path) =>
+      path.startsWith(`${unitDirectory}/${file.replace(/\.d\/.*/, "")}.d/`),
+    );
+    return { file, isMasked: masked, fragment, dropIns: [...new Set([...dropIns, ...own])] };
+  };
+  return subjects.map(([unit, ...files]) => ({
+    unit: units.get(getUnit(unit)),
+    sources: files.map(toSources),
+  }));
+}
 
 export const unitFacts = <O>(subject: (settings: O) => UnitQueryKey): FactQuery<UnitFacts, UnitQueryKey, O> =>
-  defineTextQuery<UnitFacts, UnitQueryKey, ServiceFacts | undefined, O>({
+  defineTextQuery<UnitFacts, UnitQueryKey, UnitStates, O>({
     subject,
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
     extraQuery: {
       buildScript: (subjects) =>
-        tidy(script`if [ -d /run/systemd/system ]; then ${systemd.query(loadableNames(subjects))}; fi`),
-      parse: (stdout, subjects) =>
-        stdout.length === 0
-          ? subjects.map(() => undefined)
-          : systemd.parse(stdout.toString("utf8"), loadableNames(subjects)),
+        tidy(script`if [ -d /run/systemd/system ]; then
+printf 'drop-in %s\n' ${unitDirectory}/*.d/*.conf
+${systemd.query(listUnits(subjects))}
+fi`),
+      parse: (stdout, subjects) => parseUnits(stdout.toString("utf8"), subjects),
     },
     // The file of a masked unit is a link to /dev/null.
     advice: ([unit]) => `If the unit is masked, run \`systemctl unmask ${unit}\``,
-    combine: (files, unit) => ({ state: "present", facts: { files, unit } }),
+    combine: (files, states) => ({ state: "present", facts: { files, ...states } }),
   });

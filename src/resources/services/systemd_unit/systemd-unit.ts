@@ -46,6 +46,7 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "./operations.ts";
+import { dropInFollowUp, dropInsSection, warnOfOverrides } from "./overrides.ts";
 import { type UnitSettings, unitSettings } from "./schema.ts";
 import { changesCalendar, pauseTimer, resumeTimer } from "./timer-schedule.ts";
 
@@ -90,17 +91,20 @@ handler "restart" {
   },
   read: {
     query: unitFacts((settings: Planned<UnitSettings>) => [settings.name, fileName(settings)]),
-    // Only a drop-in can address a unit through an alias, or leave it without an [Install] section.
     followUp: {
-      buildProbe: ({ facts: { unit }, settings, purpose }) =>
-        unit === undefined || settings.drop_in === null || purpose === "verify"
+      buildProbe({ facts, settings, purpose }) {
+        if (purpose === "refresh") return dropInFollowUp.buildProbe({ facts, purpose });
+        // Only a drop-in can address a unit through an alias, or leave it without an [Install] section.
+        return facts.unit === undefined || settings.drop_in === null || purpose === "verify"
           ? undefined
-          : errorDetails.buildProbe({ facts: unit, settings, purpose }),
-      parse: ({ response, facts }) => ({
-        ...facts,
-        unit: errorDetails.parse({ response, facts: facts.unit! }),
-      }),
+          : errorDetails.buildProbe({ facts: facts.unit, settings, purpose });
+      },
+      parse: ({ response, facts }) =>
+        response.stdout.includes(dropInsSection)
+          ? dropInFollowUp.parse({ response, facts })
+          : { ...facts, unit: errorDetails.parse({ response, facts: facts.unit! }) },
     },
+    warnings: ({ facts }) => warnOfOverrides(facts),
     exists: ({ facts }) => facts.files[0]?.content !== undefined,
     values({
       settings,

@@ -41,6 +41,7 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "../systemd_unit/operations.ts";
+import { dropInFollowUp, warnOfOverrides } from "../systemd_unit/overrides.ts";
 import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
 import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
@@ -85,6 +86,8 @@ export const timerKind = defineStep({
   },
   read: {
     query: unitFacts((settings: Planned<TimerSettings>) => [unitNames(settings)[0], ...unitNames(settings)]),
+    followUp: dropInFollowUp,
+    warnings: ({ facts }) => warnOfOverrides(facts),
     exists: ({ facts }) => facts.files[0]?.content !== undefined,
     values: ({
       settings,
