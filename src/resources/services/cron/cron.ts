@@ -75,6 +75,7 @@ export const cronKind = defineStep({
     query: cronFacts,
     exists: ({ facts }) => facts.job !== undefined,
     values: ({ settings, facts }) => driftedValues(cronSettings, settings, facts.job ?? {}),
+    warnings: ({ facts }) => warnOfDaemon(facts),
     onFailure: reportReadFailure("cron job"),
   },
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
@@ -126,6 +127,13 @@ function checkCronIsInstalled(
   const detail =
     'The directory /etc/cron.d does not exist on the host. Set crontab = "root" to add the job to the root user\'s crontab instead.';
   return [errorAt("name", "cron-directory-not-found", "Missing /etc/cron.d directory", detail)];
+}
+
+function warnOfDaemon({ job, daemonProblem }: CronFacts): Problems {
+  if (daemonProblem === undefined || job?.enabled !== true) return [];
+  const effect = daemonProblem === "not running" ? "does not run" : "will not run after a reboot";
+  const detail = `The cron service is ${daemonProblem}, so the job ${effect}. Add a service step that starts and enables it.`;
+  return [warningAt("name", "cron-not-running", "Cron does not run the job", detail)];
 }
 
 function writeJob({

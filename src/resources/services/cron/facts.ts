@@ -26,6 +26,8 @@ export interface CronFacts {
   readonly lacksCrontab: boolean;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
+  /** It is only determined on hosts with systemd. */
+  readonly daemonProblem?: "not running" | "not enabled" | undefined;
 }
 
 /** Identifies a job by its name and the owner of its crontab. The owner is empty for a job in `/etc/cron.d`. */
@@ -36,12 +38,27 @@ export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 /** Shell code that defines the function `c3x_crontab`. */
 export const crontabFunction = raw(crontabLibrary);
 
+/**
+ * Shell patterns for the links that systemd creates for a running and for an enabled cron daemon. The link of journald
+ * shows that the host has a version of systemd that creates the former.
+ */
+const daemonLinks =
+  "/run/systemd/units/*:*cron* /run/systemd/units/*journald.service /*/systemd/system/*.wants/*cron*";
+
+function findDaemonProblem({ names }: Sections): CronFacts["daemonProblem"] {
+  const has = (pattern: RegExp) => names.some((name) => pattern.test(name));
+  if (!has(/^\/run\/.*journald/)) return undefined;
+  if (!has(/^\/run\/.*:(?:busybox-|[df])?cron(?:d|ie)?\.(?:service|target)$/)) return "not running";
+  return has(/\.wants\/(?:busybox-|[df])?cron(?:d|ie)?\.(?:service|target)$/) ? undefined : "not enabled";
+}
+
 export const cronFacts = defineSystemQuery<CronFacts, CronQueryKey, Planned<CronSettings>>({
   subject: ({ name, crontab }) => [name, definiteValue(crontab) ?? ""],
   files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
   buildScript: (subjects) => script`${crontabFunction}
 c3x_programs crontab
 if [ -d /etc/cron.d ]; then c3x_section directory; fi
+for f in ${raw(daemonLinks)}; do [ ! -L "$f" ] || c3x_section "$f"; done
 for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => user !== "")}; do
   c3x_has crontab || break
   # shellcheck disable=SC2069 # The second call prints only its error output.
@@ -58,6 +75,7 @@ done`,
       lacksCrontab: file === undefined && !sections.has(`crontab ${user}`),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
+      daemonProblem: findDaemonProblem(sections),
     };
   },
 });
