@@ -305,3 +305,4 @@ export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
 export { listOldValues } from "./old-values.ts";
 export { defineSiblingsQuery, type FileWithSiblings, type SiblingLine } from "./text/sibling-lines.ts";
+export { warnOfIgnoredName } from "./paths/ignored-names.ts";

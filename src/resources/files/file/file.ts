@@ -40,6 +40,7 @@ import {
   setIdBits,
   toWriteOptions,
   type ValidateRequest,
+  warnOfIgnoredName,
   wholeFileRead,
 } from "../../framework/index.ts";
 import { compareContents, getDesiredContent, listFileRequirements, planHash } from "./content.ts";
@@ -65,11 +66,16 @@ export const fileKind = defineStep({
     ...wholeFileRead(refuseWrite),
     followUp: contentFollowUp,
     values: readValues,
+    warnings: ({ settings }) => warnOfIgnoredName(settings.path),
     fingerprint: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
   },
   plan: {
     modify: planHash,
-    check: checkWholeFile,
+    // The refresh has already checked the name of an existing step.
+    check: (request) => [
+      ...checkWholeFile(request),
+      ...(request.prior ? [] : warnOfIgnoredName(request.planned.path)),
+    ],
     needs: listFileRequirements,
     sideEffects: ({ planned, facts }) => ({ text: listSideEffects(planned, facts) }),
     contents: compareContents,
