@@ -1,0 +1,50 @@
+/** Triggers the warnings about values that the owning program does not use. */
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { unpackScript } from "../software/software-fixture.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+/** Applies the settings, and plans them again after the change on the host. */
+const unchanged = (settings: string) => ({ earlier: settings, settings });
+
+describeLab("diagnostic codes of overridden values", () => {
+  const triggers = defineDiagnosticCases(labHosts(1));
+
+  triggers("limits", "limit-overridden", {
+    ...unchanged('name = "50-a"; domain = "plain"; soft = { nofile = 2000 }'),
+    drift: `echo 'plain - nofile 3000' >/etc/security/limits.d/60-b.conf; [ "$(su - plain -c 'ulimit -n')" = 3000 ]`,
+    detail: "/etc/security/limits.d/60-b.conf sets another soft limit for nofile",
+  });
+  triggers("sudoers", "sudoers-rule-overridden", {
+    ...unchanged('name = "50-a"; users = ["plain"]; commands = ["/usr/bin/id"]; nopasswd = true'),
+    drift: `echo '%plain ALL=(ALL) ALL' >/etc/sudoers.d/60-b; if su plain -c 'sudo -n id'; then exit 1; fi`,
+    detail: "allows one of its commands with password. Check /etc/sudoers.d/60-b",
+  });
+  triggers("systemd_unit", "unit-overridden", {
+    ...unchanged('name = "lab-web.service"; drop_in = "a"; content = "[Service]\\nNice=1\\n"'),
+    drift: `systemctl set-property lab-web CPUWeight=5; printf '[Service]\\nNice=2\\n' >/etc/systemd/system/lab-web.service.d/b.conf`,
+    detail: "lab-web.service.d/b.conf overrides the setting Nice",
+  });
+  triggers("timer", "unit-overridden", {
+    ...unchanged('name = "job"; command = "true"; on_calendar = "2099-01-01"'),
+    drift: `cd /etc/systemd/system; mkdir job.timer.d; printf '[Timer]\\nOnCalendar=\\nOnCalendar=2098-01-01\\n' >job.timer.d/a.conf`,
+    detail: "job.timer.d/a.conf overrides the setting OnCalendar",
+  });
+  triggers("cron", "cron-not-running", {
+    ...unchanged('name = "a"; schedule = "@daily"; command = "true"'),
+    drift: "systemctl stop cron",
+    detail: "is not running",
+    cleanUp: "systemctl start cron",
+  });
+  triggers("file", "file-name-ignored", {
+    settings: 'path = "/etc/sudoers.d/app.conf"; content = ""',
+    detail: "sudo skips files",
+  });
+  triggers("git", "git-ref-moved", {
+    setUp: `${unpackScript("git")}
+git config --system user.name Test; git config --system user.email test@localhost
+git init -q /srv/origin; cd /srv/origin; git commit -qm 1 --allow-empty; git tag -am 1 v1`,
+    ...unchanged('url = "/srv/origin"; path = "/opt/tag"; ref = "v1"'),
+    drift: "cd /srv/origin; git commit -qm 2 --allow-empty; git tag -fam 2 v1",
+    detail: "The reference now points to commit",
+  });
+});
