@@ -92,11 +92,9 @@ describeLab("diagnostic codes of packages", () => {
     detail: 'Did you mean "conn3x-demo"',
   });
   triggers("package", "package-management-unavailable", {
+    ...withoutApt,
     settings: 'name = "tree"',
-    phase: "apply",
-    beforeApply: withoutApt.setUp,
     detail: "no supported package manager was found",
-    cleanUp: withoutApt.cleanUp,
   });
 
   const repository = 'name = "vendor"; url = "https://example.com/packages"';

@@ -67,9 +67,8 @@ describeLab("diagnostic codes of services", () => {
     detail: "only systemd can mask services",
   });
   triggers("service", "service-management-unavailable", {
+    setUp: `${withoutSystemd.setUp}; mv /etc/init.d /etc/init.moved`,
     settings: 'name = "lab-web"; running = true',
-    phase: "apply",
-    beforeApply: `${withoutSystemd.setUp}; mv /etc/init.d /etc/init.moved`,
     detail: "no supported init system was found",
     cleanUp: `${withoutSystemd.cleanUp}; mv /etc/init.moved /etc/init.d`,
   });
