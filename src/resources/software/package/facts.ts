@@ -95,7 +95,7 @@ function unknownManager(word: string): ReadResult<PackageFacts> {
     word === "none"
       ? "cannot be managed because no supported package manager was found"
       : `cannot be managed because this version of Conn3x does not support the package manager ${word}`;
-  return { state: "unreadable", why };
+  return { state: "unreadable", why: `${why}. Use "when" to skip this step on the host` };
 }
 
 const simulationPattern = /^simulation\n[\s\S]*?^simulated\n/m;
