@@ -4,16 +4,19 @@
 import { relative } from "node:path";
 import { describe } from "vitest";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
+import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
 import { allRepeated, onlyCoreRepeated } from "../contract/suites/repeat-tags.ts";
+import { unsupportedSuite } from "../contract/suites/unsupported-suite.ts";
 import type { TestHosts } from "../support/lab/host.ts";
+import { selectedProfile } from "../support/lab/profiles.ts";
 
 /**
  * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
- * lab-specific cases runs its general cases.
+ * lab-specific cases runs its general cases. `npm run test:matrix` selects these tests by their titles.
  *
  * @param file the caller's `import.meta.filename`
  * @returns a function that returns the host, for use in further suites
@@ -42,21 +45,25 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
   };
   const belongsHere = ({ type }: { readonly type: string }): boolean =>
     (contracts.get(type)!.labTest ?? "contract.test.ts") === relative(import.meta.dirname, file);
+  const unsupported = unsupportedKinds.filter((row) => row.profile === selectedProfile() && belongsHere(row));
+  const runsHere = (row: { readonly type: string }): boolean =>
+    belongsHere(row) && !unsupported.some(({ type }) => type === row.type);
   const lives = [
     ...lifecycleCases.filter(({ type }) => contracts.get(type)!.labLife === undefined),
     ...labCases,
   ];
   describe("contract", () => {
-    fullSuite(stage, lives.filter(belongsHere), ["exhaustive"], {
+    fullSuite(stage, lives.filter(runsHere), ["exhaustive"], {
       // The general cases also run on the demo host.
       getTags: (row) => (labCases.includes(row) ? onlyCoreRepeated : allRepeated),
     });
-    adoptionSuite(stage, lives.filter(belongsHere), ["exhaustive"]);
+    adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
     ownershipSuite(
       stage,
-      ownershipCases.filter((row) => belongsHere(row) && (row.lab === true || row.needsRoot === true)),
+      ownershipCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),
       ["exhaustive"],
     );
+    unsupportedSuite(stage, unsupported, lives);
   });
   return stage;
 }

@@ -19,7 +19,11 @@ export const contract: KindContract = {
       settings: () => settings,
       edited: () => ({ name: "UTC" }),
       drift: { script: () => byHand, paths: ["name"] },
-      proof: () => "[ $(date +%Z) = JST ] && grep -x Asia/Tokyo /etc/timezone",
+      // Debian 13 no longer has /etc/timezone, and the step must not create it.
+      proof: () => `[ $(date +%Z) = JST ] && case $(cat /etc/debian_version) in
+12.*) grep -x Asia/Tokyo /etc/timezone ;;
+*) [ ! -e /etc/timezone ] ;;
+esac`,
       staysWhenRemoved: true,
     },
   ],

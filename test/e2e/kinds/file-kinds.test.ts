@@ -4,11 +4,14 @@ import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifecycleCases } from "../../contract/kinds.ts";
 import { allRepeated } from "../../contract/suites/repeat-tags.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { defaultProfile, selectedProfile } from "../../support/lab/profiles.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 describeLab("files with busybox", () => {
   const lab = labHosts(1);
   beforeAll(async () => {
+    // The host matrix must test these kinds with each profile's own utilities.
+    if (selectedProfile() !== defaultProfile) return;
     const [host] = lab.hosts;
     await host.must('busybox --install -s /usr/local/bin && ln -sf "$(command -v busybox)" /bin/sh');
     expect(await host.must("sudo /bin/sh -c 'stat --help 2>&1; readlink /proc/$$/exe; :'")).toMatch(

@@ -40,6 +40,8 @@ describeLab("firewall rules", () => {
   beforeAll(
     () =>
       sh(`set -e; systemctl mask firewalld; apt-get install -y --no-install-recommends nftables ufw firewalld; systemctl reload dbus
+# The contract suite does not need these ports, and also runs on hosts without OpenSSH.
+[ -x /usr/sbin/sshd ] || exit 0
 printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl restart ssh`),
     300_000,
   );

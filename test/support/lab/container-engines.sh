@@ -6,6 +6,8 @@
 set -e
 engines=${engines:-podman docker}
 case $engines in *docker) docker=docker.io ;; *) docker= ;; esac
+# Debian 13 packages Docker's client separately.
+if [ -n "$docker" ] && grep -q '^13' /etc/debian_version; then docker="$docker docker-cli"; fi
 mkdir -p /etc/containers /etc/docker
 printf '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\ngraphroot = "/var/lib/containers/storage"\n' >/etc/containers/storage.conf
 cat >/etc/containers/containers.conf <<'END'
@@ -34,6 +36,7 @@ exec unshare -m --propagation slave sh -c 'umount -l /sys/fs/cgroup/unified 2>/d
 END
 chmod +x /usr/local/bin/crun
 echo '{"default-runtime": "crun", "runtimes": {"crun": {"path": "/usr/local/bin/crun"}}, "storage-driver": "vfs"}' >/etc/docker/daemon.json
+# shellcheck disable=SC2086 # Each package is an argument.
 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends podman crun netavark iptables $docker
 [ -z "$docker" ] || systemctl start docker
 

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, inject } from "vitest";
 import { acquireHosts, releaseHosts } from "./claims.ts";
 import type { LabHost } from "./host.ts";
 import { attachLab, type Lab } from "./lab.ts";
-import type { ProfileName } from "./profiles.ts";
+import { defaultProfile, type ProfileName, selectedProfile } from "./profiles.ts";
 
 /**
  * The lab directory of each worker, or the reason why no lab is available. The global setup passes it to the workers.
@@ -59,32 +59,28 @@ export interface ReservedHosts<Count extends number> {
   /** The reserved hosts. They are only available inside tests and hooks. */
   readonly hosts: Hosts<Count>;
   /**
-   * Registers a hook that prepares the hosts, like `beforeAll`. The hook runs again for the hosts of each profile that
-   * {@link useProfile} selects.
-   * @param timeout the hook's timeout in milliseconds
-   */
-  prepare(hook: () => Promise<unknown>, timeout?: number): void;
-  /**
-   * Replaces {@link hosts} with newly prepared hosts of a profile during the enclosing `describe` block. The original
-   * hosts are unchanged afterwards.
+   * Replaces {@link hosts} with clean hosts of a profile during the enclosing `describe` block. The original hosts are
+   * unchanged afterwards.
    */
   useProfile(profile: ProfileName): void;
 }
 
 /**
  * Reserves hosts for the tests of the enclosing file or `describe` block, and releases them afterwards. The hosts are
- * clean and accept logins. They are reset before another file uses them.
+ * clean and accept logins. They are reset before another file uses them. `CONN3X_TEST_PROFILE` selects their profile.
  */
 export function labHosts<const Count extends number>(count: Count): ReservedHosts<Count> {
   let claimed: readonly LabHost[] = [];
-  const preparations: (() => Promise<unknown>)[] = [];
   const attached = (): Lab => {
     if ("why" in providedLabs) throw new Error(`no lab is available: ${providedLabs.why}`);
     return attachLab(providedLabs.directories[worker % providedLabs.directories.length]!);
   };
-  beforeAll(async () => {
-    if (labUnavailable === undefined) claimed = await acquireHosts(attached(), count);
-  });
+  beforeAll(
+    async () => {
+      if (labUnavailable === undefined) claimed = await acquireHosts(attached(), count, selectedProfile());
+    },
+    selectedProfile() === defaultProfile ? undefined : profileTimeoutMs,
+  );
   afterAll(async () => {
     if (labUnavailable === undefined) await releaseHosts(attached(), claimed);
   });
@@ -95,15 +91,10 @@ export function labHosts<const Count extends number>(count: Count): ReservedHost
     get hosts() {
       return claimed as unknown as Hosts<Count>;
     },
-    prepare(hook, timeout) {
-      preparations.push(hook);
-      beforeAll(async () => void (await hook()), timeout);
-    },
     useProfile(profile) {
       let original: readonly LabHost[] | undefined;
       beforeAll(async () => {
         [original, claimed] = [claimed, await acquireHosts(attached(), count, profile)];
-        for (const hook of preparations) await hook();
       }, profileTimeoutMs);
       afterAll(async () => {
         if (original === undefined) return;

@@ -3,6 +3,7 @@
  * the utilities, sudo and the SSH server that a login uses.
  */
 import type { Suite } from "./base.ts";
+import { LabError } from "./run.ts";
 
 /** The implementations that a login uses, as they are named in the documentation. */
 export interface HostPrograms {
@@ -67,6 +68,20 @@ export type ProfileName = (typeof profileNames)[number];
 
 /** The profile of a host for which none was requested. */
 export const defaultProfile: ProfileName = "debian-12";
+
+/**
+ * Returns the profile of the hosts in this test run, which `CONN3X_TEST_PROFILE` selects.
+ * @throws LabError if the variable names no profile
+ */
+export function selectedProfile(): ProfileName {
+  const requested = process.env.CONN3X_TEST_PROFILE ?? defaultProfile;
+  const profile = profileNames.find((name) => name === requested);
+  if (profile === undefined)
+    throw new LabError(
+      `CONN3X_TEST_PROFILE is "${requested}", but it must be one of ${profileNames.join(", ")}`,
+    );
+  return profile;
+}
 
 export const hostProfiles: Readonly<Record<ProfileName, HostProfile>> = {
   "debian-12": { suite: "bookworm", programs: debian12 },
