@@ -24,6 +24,8 @@ export interface ParsedSource {
 
 export interface CodeUse {
   readonly path: string;
+  /** The name of the top-level function or constant that contains the code. */
+  readonly declaration: string | undefined;
   /** The literal's value, or the source text of any other expression. */
   readonly code: string;
   readonly summaries: readonly string[];

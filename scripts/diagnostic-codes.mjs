@@ -50,10 +50,11 @@ function codePositions({ nodes }) {
   );
 }
 
-const branches = (node) =>
-  node.type === "ConditionalExpression"
-    ? [...branches(node.consequent), ...branches(node.alternate)]
-    : [node];
+/** Returns the expressions that a conditional or `??` expression can evaluate to. */
+function branches(node) {
+  if (node.type === "ConditionalExpression") return [node.consequent, node.alternate].flatMap(branches);
+  return node.operator === "??" ? [node.left, node.right].flatMap(branches) : [node];
+}
 
 /** Returns the `[code, summary]` expressions of a file's calls and object literals. */
 function codeExpressions(source, positionsByFile, sharedPositions) {
@@ -73,7 +74,9 @@ function codeExpressions(source, positionsByFile, sharedPositions) {
   return source.nodes.flatMap((node) => {
     if (node.type === "ObjectExpression") {
       const value = (name) => node.properties.find(({ key }) => key?.name === name)?.value;
-      return value("code") && value("summary") ? [[value("code"), value("summary")]] : [];
+      // An object can also take its summary from another diagnostic: `{ ...other, code: "new-code" }`.
+      const hasSummary = value("summary") || node.properties.some(({ type }) => type === "SpreadElement");
+      return value("code") && hasSummary ? [[value("code"), value("summary")]] : [];
     }
     if (node.type !== "CallExpression" && node.type !== "NewExpression") return [];
     const [{ name, property }] = branches(node.callee);
@@ -85,14 +88,29 @@ function codeExpressions(source, positionsByFile, sharedPositions) {
   });
 }
 
-/** Returns the alternatives of an expression, following a constant that the file declares only once. */
-function alternatives(node, { nodes }) {
-  if (node.type !== "Identifier") return branches(node);
-  const declared = nodes.filter(({ type, id }) => type === "VariableDeclarator" && id.name === node.name);
-  if (declared.length !== 1 || !declared[0].init) return [node];
-  // A local variable named `code` may hold something else, such as source text.
-  const isTopLevel = /^(Program|ExportNamedDeclaration)$/.test(declared[0].parent.parent.type);
-  return isTopLevel || node.name !== "code" ? branches(declared[0].init) : [node];
+/** Returns the variable declarator or the function whose parameter an identifier refers to, unless it is destructured. */
+function findDeclaration({ name, parent }) {
+  for (let scope = parent; scope !== undefined; scope = scope.parent) {
+    const statements = Array.isArray(scope.body) ? scope.body : [];
+    const declarators = statements.flatMap((node) => (node.declaration ?? node).declarations ?? []);
+    const declarator = declarators.find(({ id }) => id.name === name);
+    if (declarator !== undefined) return declarator;
+    const parameters = (scope.params ?? []).map((node) => node.parameter ?? node);
+    if (parameters.some((node) => node.name === name)) return scope;
+    const patterns = [...declarators.map(({ id }) => id), ...parameters];
+    if (patterns.some(({ properties }) => properties?.some(({ value }) => value?.name === name))) break;
+  }
+  return undefined;
+}
+
+/** Returns the alternatives of an expression, following a variable to its initial value. */
+const alternatives = (node) => branches((node.type === "Identifier" && findDeclaration(node)?.init) || node);
+
+/** Returns whether an expression is the code of another diagnostic, or a parameter whose arguments are searched. */
+function isPassedOn(node) {
+  if ((node.property ?? node).name !== "code") return false;
+  const declaration = node.type === "Identifier" ? findDeclaration(node) : undefined;
+  return declaration === undefined || codePositions({ nodes: [declaration] }).size > 0;
 }
 
 /** Returns the text of a string or template, with an ellipsis for each interpolated value. */
@@ -101,20 +119,30 @@ function literalText(node) {
   return typeof node.value === "string" ? node.value : undefined;
 }
 
+/** Returns the name of the top-level function or constant that contains a node. */
+export function topLevelName(node) {
+  if (node.parent.type !== "Program") return topLevelName(node.parent);
+  const declaration = node.declaration ?? node;
+  return (declaration.declarations?.[0] ?? declaration).id?.name;
+}
+
 /** Returns every place where a diagnostic gets its code. Places that only pass on another diagnostic's code are omitted. */
 export function findDiagnosticCodes() {
-  const sources = parseSources(/summary|Diagnostic|[oO]bstacle|"[a-z0-9]+(-[a-z0-9]+)+",/);
+  const sources = parseSources(
+    /summary|Diagnostic|[oO]bstacle|(rror|arning)At\(|\bcode:|"[a-z0-9]+(-[a-z0-9]+)+",/,
+  );
   const positionsByFile = new Map(sources.map((source) => [source.path, codePositions(source)]));
   const sharedPositions = new Map([...positionsByFile.values()].flatMap((positions) => [...positions]));
   return sources.flatMap((source) =>
     codeExpressions(source, positionsByFile, sharedPositions).flatMap(([code, summary]) => {
-      const codes = alternatives(code, source);
-      const summaries = alternatives(summary, source).map(literalText);
+      const codes = alternatives(code);
+      const summaries = summary === undefined ? [] : alternatives(summary).map(literalText);
       return codes.flatMap((node, i) => {
-        if ((node.property ?? node).name === "code") return [];
+        if (isPassedOn(node)) return [];
         const own = codes.length === summaries.length ? [summaries[i]] : summaries;
         return {
           path: source.path,
+          declaration: topLevelName(code),
           code: node.type === "Literal" ? String(node.value) : source.text.slice(node.start, node.end),
           summaries: own.filter((text) => text !== undefined),
         };
