@@ -1,0 +1,8 @@
+export interface KindCodes {
+  /** The codes by kind, such as `line`, or by data source, such as `data.file`. */
+  readonly byKind: ReadonlyMap<string, readonly string[]>;
+  readonly common: readonly string[];
+}
+
+export function findKindCodes(): KindCodes;
+export function findCases(text: string): readonly { readonly kind: string; readonly code: string }[];
