@@ -108,6 +108,16 @@ export function getSession(context: ProviderContext, block: Value | undefined): 
   return session;
 }
 
+/** Returns the session for an `ssh` block, or undefined if its settings are unknown or invalid. */
+export function findSession(context: ProviderContext, block: Value | undefined): Session | undefined {
+  try {
+    return getSession(context, block);
+  } catch (error) {
+    if (error instanceof InstanceFailure) return undefined;
+    throw error;
+  }
+}
+
 function resolveSession({ configured, sessions }: ProviderContext, block: Value | undefined): Session {
   const login = resolveConfiguredLogin(configured.now, block);
   if ("problem" in login) throw missingLoginFailure(login);

@@ -15,7 +15,7 @@ import { getSshBlock } from "../apply/apply-response.ts";
 import { canonicalId } from "../objects/object-identity.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
-import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
@@ -159,12 +159,8 @@ function findScope(
   kind: AnyStepImplementation,
   login: Value | undefined,
 ): ProvenanceScope | undefined {
-  try {
-    return { context, session: getSession(context, login), kind };
-  } catch (error) {
-    if (error instanceof InstanceFailure) return undefined;
-    throw error;
-  }
+  const session = findSession(context, login);
+  return session && { context, session, kind };
 }
 
 /** Forgets an object that is being deleted, because an object that later appears in its place has another origin. */

@@ -1,5 +1,4 @@
 /** @module Accounts for later edits in the plans of the delivering step and of the editing steps. */
-import type { Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { findOutdatedFiles } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -8,7 +7,7 @@ import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { getLaterEdits } from "./conceal-edits.ts";
 
@@ -48,16 +47,6 @@ export function editsDeliveredFile(
   if (context.deliveries.isEmpty || !getPathOccupant(kind.schema)?.amends) return false;
   const path = getFields(object)?.get("path")?.data;
   if (typeof path !== "string") return false;
-  const session = findSession(context, object);
+  const session = findSession(context, getSshBlock(object));
   return session !== undefined && context.deliveries.on(session)[phase].has(removeExtraSlashes(path));
-}
-
-/** Returns the session of a resource, or undefined if its connection settings are unknown or invalid. */
-function findSession(context: ProviderContext, object: Value): Session | undefined {
-  try {
-    return getSession(context, getSshBlock(object));
-  } catch (error) {
-    if (error instanceof InstanceFailure) return undefined;
-    throw error;
-  }
 }

@@ -18,7 +18,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
-import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
@@ -87,20 +87,17 @@ export function recordPlannedMembers(
   planned: Value,
 ): void {
   if (kind.role === "action" || kind.members === undefined) return;
-  try {
-    const session = getSession(
-      context,
-      isNull(planned) ? (login ?? getSshBlock(prior)) : getSshBlock(planned),
-    );
-    const registry = getRegistry({ context, session, kind });
-    const members = declaredMembers(kind, planned);
-    registry.declare(ownerName(prior, members), members);
-    if (isNull(prior)) return;
-    const data = decodePrivate(kind.schema, priorPrivate);
-    for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
-  } catch (error) {
-    if (!(error instanceof InstanceFailure)) throw error;
-  }
+  const session = findSession(
+    context,
+    isNull(planned) ? (login ?? getSshBlock(prior)) : getSshBlock(planned),
+  );
+  if (session === undefined) return;
+  const registry = getRegistry({ context, session, kind });
+  const members = declaredMembers(kind, planned);
+  registry.declare(ownerName(prior, members), members);
+  if (isNull(prior)) return;
+  const data = decodePrivate(kind.schema, priorPrivate);
+  for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
 }
 
 /** Checks whether another instance also declares the given list item, such as an SSH key. */
