@@ -35,6 +35,7 @@ import { readData } from "./read/read-data-source.ts";
 import { readResource } from "./read/read-resource.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
+import { decodePrivate } from "./stored/private-data.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { plainObject } from "./terraform-value-conversion.ts";
@@ -202,8 +203,10 @@ export function createProvider({
       return deferredErrors === undefined ? response : { ...response, deferredErrors };
     },
     recordUnplanned(request, planned) {
-      recordPlannedMembers(context, getKind(request.type), request, planned);
-      recordPlannedProvenance(context, getKind(request.type), request, planned);
+      const kind = getKind(request.type);
+      const data = decodePrivate(kind.schema, request.priorPrivate);
+      recordPlannedMembers(context, kind, request, planned, data);
+      recordPlannedProvenance(context, kind, request, planned, data);
     },
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);

@@ -111,12 +111,15 @@ export function recordProvenance(scope: ProvenanceScope, object: PlainObject, da
 /**
  * Records the provenance of an instance that is being planned, and the directories that its stored and planned objects
  * need. Does nothing if the host's address is unknown.
+ *
+ * @param data the decoded private data of the stored object
  */
 export function recordPlannedProvenance(
   context: ProviderContext,
   kind: Kind,
-  { prior, priorPrivate, login, forgets = false }: PlanRequest,
+  { prior, login, forgets = false }: PlanRequest,
   planned: Value,
+  data: PrivateData,
 ): void {
   if (kind.role === "action") return;
   const isApplied = (object: Value) => !isNull(object) && !wasSkipped(getFields(object));
@@ -124,7 +127,7 @@ export function recordPlannedProvenance(
   if (plannedScope !== undefined) useDirectories(plannedScope, planned, noPrivateData);
   const scope = isApplied(prior) ? findScope(context, kind, login ?? getSshBlock(prior)) : undefined;
   if (scope === undefined) return;
-  const [stored, data] = [plainObject(prior), decodePrivate(kind.schema, priorPrivate)];
+  const stored = plainObject(prior);
   const keeps = forgets ? "forgotten" : getKeepReason(kind, stored, data);
   if (keeps !== "no_object") useDirectories(scope, prior, data, keeps !== undefined && !isApplied(planned));
   if (forgets) return;

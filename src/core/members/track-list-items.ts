@@ -83,8 +83,9 @@ export function recordRefresh(scope: ListItemTrackingScope): void {
 export function recordPlannedMembers(
   context: ProviderContext,
   kind: Kind,
-  { prior, priorPrivate, login }: PlanRequest,
+  { prior, login }: PlanRequest,
   planned: Value,
+  data: PrivateData,
 ): void {
   if (kind.role === "action" || kind.members === undefined) return;
   const session = findSession(
@@ -96,7 +97,6 @@ export function recordPlannedMembers(
   const members = declaredMembers(kind, planned);
   registry.declare(ownerName(prior, members), members);
   if (isNull(prior)) return;
-  const data = decodePrivate(kind.schema, priorPrivate);
   for (const member of addedMembers(declaredMembers(kind, prior), data)) registry.added.add(member);
 }
 

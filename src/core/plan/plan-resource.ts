@@ -40,7 +40,7 @@ import {
   privateDataForCreate,
   privateDataForDelete,
 } from "../stored/planned-private-data.ts";
-import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { checkPlan } from "./plan-check.ts";
@@ -54,10 +54,11 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const local: LocalFiles = isNull(request.config)
       ? new Map()
       : await inspectLocalFiles(kind, request.config);
-    const outcome = await decideChange(context, kind, request, local);
+    const data = decodePrivate(kind.schema, request.priorPrivate);
+    const outcome = await decideChange(context, kind, request, data, local);
     const { planned, decision, diagnostics } = outcome;
-    recordPlannedMembers(context, kind, request, planned);
-    recordPlannedProvenance(context, kind, request, planned);
+    recordPlannedMembers(context, kind, request, planned, data);
+    recordPlannedProvenance(context, kind, request, planned, data);
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
     const [checkResult, removalResult] = await Promise.all([
       checkPlan(concealed, kind, {
@@ -96,7 +97,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
         ...(removalResult?.needsNoOperation && { removesNothing: true }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
-        ...getKeepDecision(kind, request, decision),
+        ...getKeepDecision(kind, request, data, decision),
       },
       diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
       requiresReplace: decision.requiresReplace,
@@ -143,14 +144,19 @@ function getVisibleFileDiffs(
  * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped. The result is
  * empty if there is no such reason.
  */
-function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { action }: Decision) {
+function getKeepDecision(
+  kind: Kind,
+  { config, prior }: PlanRequest,
+  data: PrivateData,
+  { action }: Decision,
+) {
   const ends =
     action === "delete" ||
     action === "replace" ||
     (action === "update" && isSkippedByCondition(getFields(config)!));
   if (!ends || kind.role === "action") return {};
   if (wasSkipped(getFields(prior))) return {};
-  const keeps = getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
+  const keeps = getKeepReason(kind, plainObject(prior), data);
   return keeps === undefined ? {} : { keeps };
 }
 
@@ -212,11 +218,11 @@ function plannedPrivate(
 async function decideChange(
   { hashes }: ProviderContext,
   kind: Kind,
-  { config, prior, priorPrivate, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
+  { config, prior, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
+  data: PrivateData,
   local: LocalFiles,
 ): Promise<PlannedValuesAndAction> {
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
-  const data = decodePrivate(kind.schema, priorPrivate);
   const applied = isNull(prior) ? prior : lastApplied(prior, data);
   const tree = await readLocalTree(kind, config);
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
