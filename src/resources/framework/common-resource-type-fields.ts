@@ -7,13 +7,13 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
 import type { InstanceIdBuilder, Kind } from "./kind.ts";
+import type { ObjectRequest } from "./object-request.ts";
+import type { IdHooks } from "./occupancy-hooks.ts";
 import type { UntypedPlanDisplayHooks } from "./plan-display.ts";
 import { reservedSettingNames } from "./settings.ts";
 import type {
   CommonDefinition,
   DisplayHooks,
-  IdHooks,
-  ObjectRequest,
   PlanHooks,
   PlanRequest,
   SettingsDiff,

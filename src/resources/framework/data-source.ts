@@ -9,8 +9,9 @@ import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { definedMembers, HookArgumentsBuilder, withoutUndefined } from "./common-resource-type-fields.ts";
 import type { FactQuery } from "./fact-query.ts";
+import type { IsSetAccessor } from "./object-request.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
-import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";
+import type { CommonDefinition, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
 /**

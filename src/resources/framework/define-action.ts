@@ -3,12 +3,12 @@
 import type { PlainObject } from "../../values/plain-data.ts";
 import { commonMembers, definedMembers, HookArgumentsBuilder } from "./common-resource-type-fields.ts";
 import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
+import type { IsSetAccessor } from "./object-request.ts";
 import type { Operation } from "./operation.ts";
 import { buildHostResourceSchema } from "./settings.ts";
 import type {
   CommonDefinition,
   DisplayHooks,
-  IsSetAccessor,
   ModifyRequest,
   PlanHooks,
   ValidateRequest,

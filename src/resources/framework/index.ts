@@ -35,6 +35,8 @@ export {
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
 export { type PlanDetail, isPrivateMode, maxDiffBytes } from "./plan-display.ts";
+export type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
+export type { IdHooks, IdRequest, ListItemTrackingHooks, OccupancyHooks } from "./occupancy-hooks.ts";
 export type {
   ApplyRequest,
   ApplyResult,
@@ -48,16 +50,10 @@ export type {
   DisplayHooks,
   ExecutionHooks,
   ExistsRequest,
-  IsSetAccessor,
   FactsRequest,
   FollowUpHooks,
-  IdHooks,
-  IdRequest,
   ImportHooks,
-  ListItemTrackingHooks,
   ModifyRequest,
-  ObjectRequest,
-  OccupancyHooks,
   IsIgnoredAccessor,
   PlanHooks,
   PlanRequest,
