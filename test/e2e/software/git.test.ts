@@ -40,6 +40,24 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   const commit = (path: string, version: string, flags = "") =>
     sh(`cd ${path}; echo ${version} >version; git commit -qam ${version} ${flags}; git rev-parse HEAD`);
 
+  test.for(["HEAD", "main", "v2"])(
+    "adopts a checkout that is already at %s without an operation",
+    async (ref) => {
+      const settings = {
+        url,
+        path: `/opt/adopted-${ref}`,
+        ref: ref === "HEAD" ? null : ref,
+        owner: "root",
+        submodules: true,
+      };
+      await made("git", settings);
+      const listFiles = () => sh(`find ${settings.path} -printf '%p %C@\\n'`);
+      const before = await listFiles();
+      expect((await settled("git", settings)).decision.found).toBe("as_wanted");
+      expect(await listFiles()).toBe(before);
+    },
+  );
+
   test("supports depth with a tag, a commit and a branch", async () => {
     const code = { url, path: "/opt/shallow", depth: 1 };
     const state = () => sh("cd /opt/shallow; echo $(cat version) $(git rev-list --count HEAD)");

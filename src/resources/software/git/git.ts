@@ -253,12 +253,17 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
     staysOnTarget && desired.modified === null
       ? { ...desired, commit: checkout!.commit, branch: checkout!.branch }
       : desired;
-  if (
-    checkout !== undefined &&
-    isUpToDate(checkout, target) &&
-    !isEdited(request, ["signed_by", "owner", "submodules"])
-  )
-    return [];
+  const needsCheck =
+    (desired.signed_by !== null && isEdited(request, ["signed_by"])) ||
+    (isEdited(request, ["owner", "submodules"]) &&
+      checkout !== undefined &&
+      listDrift(checkout, { ...desired, local_changes: null }).length > 0);
+  // Only the checkout script can verify the signature of another tag on the same commit.
+  const resolved =
+    target.commit === null && desired.signed_by === null
+      ? { ...target, ...resolveRef(desired.ref, facts) }
+      : target;
+  if (checkout !== undefined && isUpToDate(checkout, resolved) && !needsCheck) return [];
   return [
     {
       do: "script",
@@ -269,6 +274,15 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
       work: `git ${path}`,
     },
   ];
+}
+
+/** Returns the commit and branch that `ref` selects, if the list of remote references leaves no doubt. */
+function resolveRef(ref: string | null, { remote, defaultBranch }: GitFacts) {
+  const names = ref === null ? [`refs/heads/${defaultBranch}`] : [`refs/heads/${ref}`, `refs/tags/${ref}`];
+  const matches = [...(remote ?? [])].filter(([name]) => names.includes(name));
+  if (matches.length !== 1) return undefined;
+  const [name, commit] = matches[0]!;
+  return { commit, branch: /^refs\/heads\/(.*)/.exec(name)?.[1] ?? null };
 }
 
 const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>): boolean =>

@@ -33,8 +33,8 @@ printf '%s\n' "$listed"`;
 
 /**
  * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch or tag, whereas a plan reads
- * all of them to validate `ref`. Failures during a plan are ignored, because an earlier step may set up access during
- * the apply.
+ * all of them to validate `ref`. So does an apply if an existing checkout may already be at `ref`. Failures are then
+ * ignored, because an earlier step may set up access, and the checkout script reports them otherwise.
  */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
   buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
@@ -74,10 +74,11 @@ cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
         script: script`(${list([ref, `${ref}^{}`], shortLimit)}) 2>/dev/null || :`,
         timeout: listTimeout,
       };
-    if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
+    const mayBeCurrent = checkout?.url === url && purpose !== "refresh" && purpose !== "verify";
+    if ((mayBeCurrent || (isPlanRead(purpose) && ref !== undefined)) && !isCommit(settings.commit))
       return {
         type: "slow",
-        script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
+        script: script`(${list(["refs/heads/*", "refs/tags/*", ref ?? "HEAD"])}) || :`,
         timeout: listTimeout,
       };
     return undefined;
