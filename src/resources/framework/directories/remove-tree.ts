@@ -49,7 +49,8 @@ const removeTreeFunction = (path: string, keepsDirectory: boolean): Script => sc
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
     find . -mindepth 1 -xdev -depth ! -type d -print0 | ${forEachEntry(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
     find . -mindepth 1 -xdev -depth -type d -print0 | ${forEachEntry(raw('c3x_act() { rmdir -- "$@"; }'))}
-  ) ${raw(keepsDirectory ? "" : '&& rmdir -- "./$c3x_name"')}
+  ) || return
+  ${raw(keepsDirectory ? "" : 'rmdir -- "./$c3x_name"')}
 }`;
 
 const removeWithGnuRm = raw(
