@@ -77,7 +77,7 @@ describeLab("storage kinds", () => {
         `/mnt/data/kept\n# theirs\n${a} /mnt/data ext4 ro 0 2\n`,
       );
       await removed("mount", renamed);
-      await must("rmdir /mnt/data");
+      await must("! [ -e /mnt/data ]");
     });
 
     test("reports a misspelled option and creates neither an fstab entry nor a mount point", async () => {
