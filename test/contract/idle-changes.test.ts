@@ -1,5 +1,5 @@
 /** Tests that a change without any operation is not shown as a change to the host and runs no handler (rules P6, C15). */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { classifyEffect } from "../../src/engine/json/index.ts";
@@ -98,4 +98,12 @@ test("runs the handler if a replacement deletes the old object and adopts the ne
     effects: ["a replaced", "count runs"],
     runs: 2,
   });
+});
+
+test("shows a removal that only deletes the directory that the step created", async () => {
+  const line = 'line {\npath = "ROOT/new/conf"\nline = "k=1"\ncreate = true\n}\ndrift { mode = "disabled" }';
+  await apply({ ...base, a: line });
+  rmSync(inRoot("new/conf"));
+  expect((await apply(base)).effects).toContain("a removed");
+  expect(existsSync(inRoot("new"))).toBe(false);
 });

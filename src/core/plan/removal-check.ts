@@ -66,10 +66,12 @@ export async function checkRemoval(
       diffRemoval(context, kind, session, prior, data),
       describeRemoval(context, kind, session, { prior, priorPrivate }, data),
     ]);
+    const mayRemoveDirectories = [...(data.directories?.values() ?? [])].some((one) => one !== "existing");
     return {
       ...unread,
       ...checkResult,
       ...edits,
+      ...(edits.needsNoOperation && mayRemoveDirectories && { needsNoOperation: false }),
       removalNotes,
       diagnostics: [...checkResult.diagnostics, ...left],
     };
