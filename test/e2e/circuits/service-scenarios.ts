@@ -1,0 +1,120 @@
+/** @module The lifecycle scenarios of the ready-made circuits that run a service. */
+import type { LabHost } from "../../support/lab/host.ts";
+import type { CircuitScenario } from "./circuit-scenarios.ts";
+import { readLabScript } from "./lab-project.ts";
+
+/** Returns a command that runs a query as the role of the example. */
+export const sql = (query: string, port = 5432) =>
+  `PGPASSWORD=HUSH-database psql -At -h 127.0.0.1 -p ${port} shop shop -c "${query}"`;
+/** Returns a command that sends a command to Redis with the password of the example. */
+export const redis = (command: string) => `REDISCLI_AUTH=HUSH-redis-0123456789 redis-cli ${command}`;
+const stopped = (unit: string) => ({
+  [`systemctl is-active ${unit}; systemctl is-enabled ${unit}`]: "inactive\ndisabled",
+});
+/** A command that prints the certificate that nginx serves. */
+export const servedCertificate =
+  "openssl s_client -connect localhost:443 -servername localhost </dev/null 2>/dev/null | openssl x509";
+const servesItsFile = { [`${servedCertificate} | cmp - /etc/ssl/internal/web.crt`]: "" };
+
+/** The scenario for each circuit name, in call order. */
+export const serviceScenarios: Readonly<Record<string, CircuitScenario>> = {
+  certificates: {
+    packages: ["ca-certificates"],
+    works: {
+      "openssl verify -verify_hostname web1.example.org /etc/ssl/internal/web.crt": /OK$/,
+      ...servesItsFile,
+    },
+    drift: "rm /etc/ssl/internal/web.key",
+    upgrade: { '"localhost"': '"localhost", "shop.example.org"' },
+    upgraded: { "curl -sS --connect-to ::localhost https://shop.example.org/health": "fine" },
+    removed: {
+      "openssl verify /var/lib/internal-ca/ca.crt": /self-signed/,
+      "find /etc/ssl -name 'web.*'": "",
+    },
+  },
+  nginx: {
+    packages: ["nginx"],
+    works: {
+      "curl -sSL -w ' %{url_effective}' localhost/health": "ok https://localhost/health",
+      "curl -sS -H 'Host: other' localhost": /Empty reply/,
+      "echo page | tee /var/www/html/.env >/var/www/html/page; curl -fsS localhost:8080/page localhost:8080/.env":
+        /page.*404|404.*page/s,
+    },
+    drift: "echo broken >/etc/nginx/nginx.conf; systemctl stop nginx",
+    upgrade: { '200 ok;"': '200 fine;", "= /host" = "return 200 $http_host;"' },
+    upgraded: {
+      "curl -sS localhost:8080/health": "fine",
+      "curl -sS -H 'Host: localhost:4443' https://localhost/host": "localhost:4443",
+    },
+    removed: stopped("nginx"),
+  },
+  haproxy: {
+    packages: ["haproxy"],
+    works: { "curl -sS localhost:8000/health": "ok" },
+    drift: "sed -i s/:8000/:8001/ /etc/haproxy/haproxy.cfg; systemctl restart haproxy",
+    upgrade: { "8000": "8443\ntls = module.certificates.files.web" },
+    upgraded: { "curl -sS https://localhost:8443/health": "fine" },
+    removed: stopped("haproxy"),
+  },
+  postgresql: {
+    packages: ["postgresql-15"],
+    works: {
+      [sql(
+        "SELECT current_setting('max_connections'), current_setting('is_superuser'), similarity('a', 'a')",
+      )]: "50|off|1",
+      "PGPASSWORD=wrong psql -h 127.0.0.1 shop shop": /password authentication failed/,
+    },
+    drift:
+      "sed -i s/scram-sha-256/trust/ /etc/postgresql/15/main/pg_hba.conf; systemctl reload postgresql@15-main",
+    upgrade: { "= 50": "= 60", listen: "port = 5544\nlisten" },
+    upgraded: { [sql("SHOW max_connections", 5544)]: "60" },
+    removed: { [sql("SELECT 1", 5544)]: "1" },
+  },
+  redis: {
+    packages: ["redis"],
+    works: { "redis-cli ping": /NOAUTH/, [redis("set basket full")]: "OK" },
+    drift: "sed -i /^include/d /etc/redis/redis.conf; systemctl restart redis-server",
+    upgrade: { '"64mb"': '"32m"\nappend_only = true' },
+    upgraded: { [redis("get basket")]: "full", [redis("info")]: /maxmemory:32000000.*aof_enabled:1/s },
+    removed: { ...stopped("redis-server"), "ls /var/lib/redis": "appendonlydir\ndump.rdb" },
+  },
+  node_exporter: {
+    packages: ["prometheus-node-exporter"],
+    works: {
+      "curl -sS localhost:9100/metrics": /^conn3x_host_info{host="web1",team="shop"} 1$.*^node_processes_/ms,
+    },
+    drift: "systemctl disable --now prometheus-node-exporter",
+    upgrade: { labels: "port = 9200\nlabels", '"shop"': '"a \\"b\\""' },
+    upgraded: {
+      "curl -sS localhost:9200/metrics | grep ^conn3x": 'conn3x_host_info{host="web1",team="a \\"b\\""} 1',
+    },
+    removed: stopped("prometheus-node-exporter"),
+  },
+  container_host: {
+    packages: ["libpod"],
+    works: {
+      "podman exec app /bin/busybox sh -c 'echo kept >/data/file'; curl -sS 127.0.0.1:3000/data/file": "kept",
+    },
+    drift: "podman rm -f app",
+    upgrade: { "web:1": "web:2" },
+    upgraded: {
+      "podman exec app /bin/busybox env": /VERSION=2/,
+      "curl -sS 127.0.0.1:3000/data/file": "kept",
+    },
+    removed: { "podman ps -aq; podman volume ls -q": "uploads" },
+  },
+  backup: {
+    packages: ["restic"],
+    works: { "systemctl is-active restic-backup.timer; ls /var/backups/restic/web1": /^active\nconfig\n/ },
+    drift: "systemctl disable --now restic-backup.timer",
+    upgrade: { '"/home"]': `"/srv/it's a dump"]\nbefore = "echo 100% >\\"/srv/it's a dump\\""` },
+    upgraded: { "systemctl start restic-backup && restic-backup dump latest /srv/it*": "100%" },
+    removed: { "find /etc /usr/local -name 'restic*' ! -type d; ls /var/backups/restic": "web1" },
+  },
+};
+
+/** Installs the programs that the checks use, and the image of the container. */
+export async function prepareForServices(host: LabHost): Promise<void> {
+  await host.must("echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean; apt-get install -y curl");
+  await host.must(`engines=podman\n${readLabScript("container-engines.sh")}`);
+}
