@@ -87,6 +87,7 @@ const readers: Readonly<Record<string, Reader>> = {
     prints(`podman volume inspect -f '{{.Labels.tier}}' ${s.name}`, (s.labels as Settings)?.tier),
   ],
   cron: (s) => [contains(s.crontab ? `crontab -lu ${s.crontab}` : "cat /etc/cron.d/*", s.schedule)],
+  custom: (s) => [prints(`cat /srv/story/${s.name}`, s.want)],
   debconf: (s) => [prints(`echo GET ${s.question} | debconf-communicate`, `0 ${s.value}`)],
   divert: (s) => [prints(`dpkg-divert --truename ${s.path}`, `${s.path}.distrib`)],
   filesystem: (s) => [prints(`blkid -p -o value -s LABEL ${s.device}`, s.label)],
@@ -105,7 +106,10 @@ const readers: Readonly<Record<string, Reader>> = {
   ],
   hostname: (s) => [prints("hostname", s.name)],
   hosts_entry: (s) => list(s.addresses).map((address) => contains(`getent hosts ${s.name}`, address)),
-  http_request: (s) => [prints(`curl -s ${s.url}`, s.body)],
+  http_request: (s) =>
+    Object.entries(JSON.parse(String(s.body))).map(([name, value]) =>
+      contains(`curl -s ${s.url}`, `"${name}":${value}`),
+    ),
   kernel_module: (s) => [
     holds(`modprobe -c | grep -x 'blacklist ${s.name}'`, s.state === "blocked"),
     holds(`cat /etc/modules-load.d/* | grep -x ${s.name}`, s.state === undefined),
@@ -116,8 +120,15 @@ const readers: Readonly<Record<string, Reader>> = {
   known_host: (s) => [
     contains(`ssh-keygen -F ${s.name} -f ${s.user ? `~${s.user}/.ssh/` : "/etc/ssh/ssh_"}known_hosts`, s.key),
   ],
+  limits: (s) => [
+    `grep -E '^${s.domain}\\s+soft\\s+nofile\\s+${(s.soft as Settings).nofile}$' /etc/security/limits.d/*`,
+  ],
   line: (s) => [`grep ${s.line === undefined ? `-E ${quote(s.regexp)}` : `-xF ${quote(s.line)}`} ${s.path}`],
   link: (s) => [prints(`readlink ${s.path}`, s.target)],
+  locale: (s) => [
+    prints(`LC_ALL=${s.name} locale 2>&1 >/dev/null`, ""),
+    s.default && prints(". /etc/default/locale; echo $LANG", s.name),
+  ],
   lvm: (s) => [
     ...list(s.devices).map((device) => contains(`pvs --noheadings -o vg_name ${device}`, s.name)),
     ...Object.entries(s.volumes ?? {}).map(
@@ -167,6 +178,8 @@ const readers: Readonly<Record<string, Reader>> = {
       const [name, version] = requirement.split("==");
       return prints(`${s.path}/bin/python -Bc 'import ${name}; print(${name}.v)'`, version);
     }),
+  replace: (s) => [`! grep -E ${quote(s.regexp)} ${s.path}`],
+  repository: (s) => [holds(contains("apt-get update --print-uris", s.url), s.enabled)],
   service: unit,
   snap: (s) => [
     `snap list | grep '^${s.name} .*${s.channel ?? ""}'`,
@@ -188,6 +201,12 @@ const readers: Readonly<Record<string, Reader>> = {
   sudoers: (s) =>
     list(s.commands).map((command) => `sudo -l -U ${list(s.users)[0]} ${command.replace(/\^.*/, "abc")}`),
   swap: (s) => [prints(`du -m --apparent-size ${s.path} | cut -f1`, Number.parseInt(String(s.size), 10))],
+  sysctl: (s) => [
+    prints(
+      `/lib/systemd/systemd-sysctl --cat-config | tr -d ' ' | sed -n 's/^${s.name}=//p' | tail -n 1`,
+      s.value,
+    ),
+  ],
   systemd_unit: (s) => [...unit(s), prints(`systemctl show --value -p NeedDaemonReload ${s.name}`, "no")],
   timer: (s) => [holds(`systemctl -q is-active ${s.name}.timer`, s.enabled ?? true)],
   timezone: (s) => [contains("readlink /etc/localtime", s.name)],
