@@ -1,6 +1,6 @@
 /** @module Compares a plan with the differences that its apply caused (G3 and G4). */
 import { basename } from "node:path";
-import { covers, getKind, modifiesHost, type PlannedChange } from "./planned-change.ts";
+import { covers, getKind, listKeptPaths, modifiesHost, type PlannedChange } from "./planned-change.ts";
 import type { Difference, Snapshot } from "./snapshot.ts";
 import { Violation } from "./violation.ts";
 
@@ -53,6 +53,8 @@ export function checkPlanIsComplete(
   const idle = changes.filter(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
+      // The files that a removal keeps may be all that is left of its object.
+      !(change.conn3x.effect === "removed" && listKeptPaths(change).length > 0) &&
       !differences.some((difference) => covers(change, difference)) &&
       // Snapshots cannot show two changes of one object that cancel each other out.
       !changes.some((other) => other !== change && getObject(other) === getObject(change)),

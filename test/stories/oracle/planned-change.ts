@@ -122,6 +122,10 @@ export function explainsLeftover(kept: PlannedChange, difference: Difference): b
   return covers(kept, difference) && !isWrongReason;
 }
 
+/** Returns the paths that a change leaves behind according to its side effects. */
+export const listKeptPaths = ({ conn3x }: PlannedChange): readonly string[] =>
+  (conn3x.besides ?? []).flatMap((text) => /^(?:keeps|does not move) (\/[^\s,]+)/.exec(text)?.[1] ?? []);
+
 /** Returns the fingerprint of the key in a line of `authorized_keys`, as `ssh-keygen -l` prints it. */
 function getFingerprint(line: string): string {
   const key = Buffer.from(/AAAA\S+/.exec(line)?.[0] ?? "", "base64");
@@ -135,8 +139,7 @@ function getFingerprint(line: string): string {
 export function announcesLeftover(planned: PlannedChange, difference: Difference): boolean {
   const { key, before, after } = difference;
   const sideEffects = planned.conn3x.besides ?? [];
-  const keptPaths = sideEffects.flatMap((text) => /^keeps .*/.exec(text)?.[0].match(/\/[\w./-]*\w/g) ?? []);
-  if (keptPaths.some((path) => `${key}/`.startsWith(`${path}/`))) return true;
+  if (listKeptPaths(planned).some((path) => `${key}/`.startsWith(`${path}/`))) return true;
   if (!planned.change.after?.exclusive || !covers(planned, difference)) return false;
   const isKept = (line: string) => !sideEffects.some((text) => text.includes(getFingerprint(line)));
   return before.split("\n").filter(isKept).join("\n") === after;

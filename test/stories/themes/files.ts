@@ -120,7 +120,7 @@ const delivery: Theme = {
   packages: "git curl",
   prepare: `mkdir -p items /srv/www/cgi-bin; git init -q -b main /srv/origin; cd /srv/origin
 for v in 1 2; do echo "k=$v" >app.conf; echo $v >only$v; git add .; git -c user.name=a -c user.email=a@a commit -qm $v
-  git tag v$v; git archive -o /srv/www/v$v.tar HEAD; echo "k=$v" >/srv/www/v$v; done
+  git tag v$v; git archive -o /srv/www/v$v.tar HEAD; (echo "k=$v"; echo "v=$v") >/srv/www/v$v; done
 cat >/srv/www/cgi-bin/item <<'END'
 ${itemProgram}
 END
