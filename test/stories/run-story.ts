@@ -36,6 +36,8 @@ const failingStep: Step = { name: "failing", kind: "command", settings: { run: "
 /** A script that waits for up to five seconds until the processes of a killed run have ended on the host. */
 const awaitLogout = "for i in $(seq 100); do pgrep -u deploy >/dev/null || break; sleep 0.05; done";
 
+const lockoutWarning = /^Warning: (Change removes access|Invalid system configuration)/m;
+
 /** No login reads the files in this directory, so changing them needs no new login. */
 const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
 
@@ -142,8 +144,11 @@ class StoryRun {
     await this.observe();
   }
 
-  /** Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused. */
-  private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[]> {
+  /**
+   * Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused, or undefined if it
+   * rolled back a lockout that the plan had warned about.
+   */
+  private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[] | undefined> {
     const planText = this.output;
     this.attempted.push(...plan);
     const hasSucceeded = await this.run("apply", "saved.plan");
@@ -155,6 +160,7 @@ class StoryRun {
       throw new Violation(rule, plan.filter(modifiesHost).map(getKind));
     }
     if (!hasSucceeded) {
+      if (lockoutWarning.test(planText) && this.output.includes("rolled back")) return undefined;
       const name = /with story \/ (\w+)/.exec(this.output)?.[1];
       const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";
       throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
@@ -181,8 +187,15 @@ class StoryRun {
     const isSameHandler = isDeepStrictEqual(
       ...([steps, this.steps].map(listNotifiers) as [unknown, unknown]),
     );
+    const accepted = this.steps;
     this.steps = steps;
     const differences = await this.apply(plan);
+    if (differences === undefined) {
+      this.rejections.push(this.errorSummary);
+      this.mayHavePendingHandler = true;
+      this.steps = accepted;
+      return;
+    }
     if (steps.some((step) => step.notifies)) {
       const hasRun = (await this.stage.host.exec(`rm ${handlerMarker}`)).status === 0;
       if (hasRun && differences.length === 0 && isSameHandler && !this.mayHavePendingHandler)

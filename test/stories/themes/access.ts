@@ -97,6 +97,29 @@ const ssh: Theme = {
   ],
 };
 
+const loginKeys = "/home/deploy/.ssh/authorized_keys";
+const dropIn = "/etc/ssh/sshd_config.d/00-file.conf";
+
+/** About half of these steps would lock out the login of the story (G5). */
+const lockout: Theme = {
+  ...ssh,
+  name: "lockout",
+  templates: [
+    ["authorized_key", { user: ["deploy"], key: keys, exclusive: optional(true) }],
+    ["line", { path: [loginKeys], regexp: ["conn3x-lab", "other"], state: ["absent"] }],
+    ["permissions", { path: [loginKeys], mode: ["0644", "0666"] }],
+    ["file", { path: [dropIn], content: ["MaxAuthTries 7\n", "DenyUsers deploy\n", "Invalid yes\n"] }],
+    ["sshd", { name: ["one"], settings: [{ PubkeyAuthentication: false }, { X11Forwarding: false }] }],
+    ["absent", { path: ["/etc/sudoers.d/deploy", "/etc/sudoers.d/other"] }],
+    [
+      "file",
+      { path: ["/etc/sudoers.d/zz"], content: ["plain ALL=/bin/id\n", "deploy ALL=!ALL\n"], mode: ["0440"] },
+    ],
+    ["user", { name: ["deploy"], shell: ["/bin/bash", "/usr/sbin/nologin"] }],
+  ],
+  manualChanges: [`rm -f ${dropIn}`, `chmod 600 ${loginKeys}`],
+};
+
 const firewall: Theme = {
   name: "firewall",
   packages: "nftables",
@@ -113,4 +136,4 @@ const firewall: Theme = {
 };
 
 /** The themes for the kinds that control access to a host. */
-export const accessThemes: readonly Theme[] = [accounts, ssh, firewall];
+export const accessThemes: readonly Theme[] = [accounts, ssh, lockout, firewall];
