@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { generateStories } from "../stories/generate.ts";
+import { fileSample, systemSample } from "../stories/sample.ts";
 import { shrinkStory } from "../stories/shrink.ts";
 import type { Story } from "../stories/story.ts";
 import { omittedKinds, themes } from "../stories/themes/index.ts";
@@ -14,6 +15,12 @@ test("every step kind is either generated or omitted with a reason", () => {
   const generated = new Set(stories.flatMap(({ steps }) => steps.map(({ kind }) => kind)));
   const documented = readdirSync(join(root, "docs/reference/steps")).map((file) => basename(file, ".md"));
   expect([...generated, ...Object.keys(omittedKinds)].sort()).toEqual(documented.sort());
+});
+
+test("the sample that CI runs includes every theme", () => {
+  expect(Object.keys({ ...fileSample, ...systemSample }).sort()).toEqual(
+    themes.map(({ name }) => name).sort(),
+  );
 });
 
 test("the harness imports only test code", () => {

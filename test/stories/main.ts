@@ -29,12 +29,20 @@ const { values: options, positionals: files } = parseArgs({
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-/** Returns the stories with their names. Stories of one theme are adjacent, because changing the theme resets the host. */
-function selectStories(): readonly (readonly [string, Story])[] {
-  if (files.length > 0)
-    return files
-      .map((file) => [basename(file, ".json"), JSON.parse(readFileSync(file, "utf8")) as Story] as const)
-      .sort(([, a], [, b]) => a.theme.localeCompare(b.theme));
+type NamedStory = readonly [name: string, story: Story];
+
+/** Returns the stories to run. Stories of one theme are adjacent, because changing the theme resets the host. */
+function selectStories(): readonly NamedStory[] {
+  const saved = files.map(
+    (file): NamedStory => [basename(file, ".json"), JSON.parse(readFileSync(file, "utf8"))],
+  );
+  const generated = saved.length > 0 && options.themes === undefined ? [] : generateSelectedThemes();
+  return [...saved, ...generated]
+    .map(([name, story]): NamedStory => [name, options["no-kill"] ? withoutKills(story) : story])
+    .sort(([, a], [, b]) => a.theme.localeCompare(b.theme));
+}
+
+function generateSelectedThemes(): readonly NamedStory[] {
   const seed = Number(options.seed ?? 1);
   const selected = (options.themes?.split(",") ?? themes.map(({ name }) => name)).map((name) => {
     const theme = themes.find((candidate) => candidate.name === name);
@@ -43,15 +51,14 @@ function selectStories(): readonly (readonly [string, Story])[] {
   });
   return selected.flatMap((theme) =>
     generateStories(theme, Number(options.count ?? 3), seed).map(
-      (story, index) =>
-        [`${theme.name}-${seed}-${index}`, options["no-kill"] ? withoutKills(story) : story] as const,
+      (story, index): NamedStory => [`${theme.name}-${seed}-${index}`, story],
     ),
   );
 }
 
 /** Runs the stories and saves each result in `out`. Returns the number of stories that failed. */
 async function runStories(
-  stories: ReturnType<typeof selectStories>,
+  stories: readonly NamedStory[],
   run: (story: Story) => Promise<StoryResult>,
   out: string,
 ): Promise<number> {
