@@ -118,6 +118,7 @@ export function createProvider({
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
     guardedPaths: new Map(),
+    hostsWithNewKeys: new Set(),
     writes: createWriteGuard(),
     restarts: createRestartTracker(),
     stopping: stopping.signal,

@@ -59,6 +59,8 @@ export interface ProviderContext {
   readonly deliveries: DeliveryRegistry;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
+  /** The hosts whose SSH host key this run has replaced. */
+  readonly hostsWithNewKeys: Set<string>;
   readonly writes: HostWriteGuard;
   readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */

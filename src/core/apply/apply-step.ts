@@ -14,8 +14,9 @@ import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../val
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
+import { findDeclaredChange, protectTogether, rollBackAbandoned } from "../guards/perform-guarded.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
-import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -127,7 +128,9 @@ interface InitialHostState {
 }
 
 async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
-  const { context, session, kind, desired, request } = work;
+  const { context, session, kind, desired, request, progress } = work;
+  const guarded = await findDeclaredChange(work, desired);
+  if (guarded !== undefined) await rollBackAbandoned(work, progress);
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([
@@ -140,11 +143,15 @@ async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
   reportBegin(work, { found, machine, recreate });
   const localRequest = dropPriorIfMoved(request, recreate);
   const local = { ...work, request: localRequest };
-  const outcome = await settle(
+  const modify = () =>
     converge(local, found).then(
       (result) => applyLaterEdits(local, result),
       (error) => reapplyLaterEdits(local, error),
-    ),
+    );
+  const outcome = await settle(
+    guarded !== undefined && hasLaterEdits(request.planned)
+      ? protectTogether(work, guarded, progress, modify)
+      : modify(),
   );
   const started =
     outcome.status === "fulfilled"

@@ -4,12 +4,14 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind, SideEffects } from "../../resources/framework/kind.ts";
+import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { downgradePersistentErrors, markPersistent } from "../../resources/framework/setting-diagnostics.ts";
 import { needsSshdRestart } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWithin } from "../../values/host-path.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
@@ -129,8 +131,12 @@ async function checkOnHost(
   if (operations?.length === 0 || (isRefused && !hasOthers)) return nothingToReport;
   const change = await findGuardedChange(step, object, operations);
   if (change === undefined) return nothingToReport;
+  // The operations of a later edit depend on the delivered content, so the edited result cannot be rehearsed.
+  const isEditedLater = parseLaterEdits(object.later_edits).some(({ path }) =>
+    change.paths.some((guarded) => isWithin(path, guarded)),
+  );
   const inspected =
-    operations === undefined || isCheckoutUntrusted()
+    operations === undefined || isEditedLater || isCheckoutUntrusted()
       ? undefined
       : await rehearseChange(step, change, operations);
   if (inspected === undefined) {

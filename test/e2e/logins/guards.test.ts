@@ -8,9 +8,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { script } from "../../../src/host/shell/script.ts";
+import { beginUnconfirmedChange, rollbackDirectory } from "../../../src/host/shell/unconfirmed-change.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { createStepRunner, type Steps } from "../claims/step-runner.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 
 const keys = "/home/deploy/.ssh/authorized_keys";
@@ -167,6 +170,30 @@ describeLab("guards on the objects that a login needs", () => {
     expect(await sh("systemctl is-active ssh")).toBe("active");
   });
 
+  test("tests a delivered file only together with its later edits", async () => {
+    const { run } = createStepRunner(lab);
+    const steps = (user: string): Steps => ({
+      deliver: ["file", `path = "${dropIn}"; content = "AllowUsers nobody\\n"`],
+      edit: ["line", `path = "${dropIn}"; line = "AllowUsers ${user}"`],
+    });
+    expect((await run(steps("plain"), "apply -auto-approve", 1)).map(({ code }) => code)).toContain(
+      "login-lockout",
+    );
+    expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
+    await run(steps("deploy"), "apply -auto-approve");
+    expect(await sh("sshd -T | grep allowusers")).toBe("allowusers nobody\nallowusers deploy");
+    expect(await logIn()).toBe("root");
+  });
+
+  test("does not accept the untested content that a killed run has left", async () => {
+    const content = "DenyUsers deploy\n";
+    const pending = { id: "0", directory: rollbackDirectory, seconds: 600 };
+    const [change, undo] = [script`printf %s ${content} >${dropIn}`, script`rm ${dropIn}`];
+    await sh(beginUnconfirmedChange({ ...pending, change, undo }).text);
+    expect(problem(await apply("file", { path: dropIn, content }))).toContain("The change was rolled back.");
+    expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
+  });
+
   test("follows sshd to a port that a file selects", async () => {
     expect(problem(await apply("file", { path: dropIn, content: "Port 2222\n" }))).toContain(
       "Set port = 2222",
@@ -198,5 +225,25 @@ describeLab("guards on the objects that a login needs", () => {
     ["mount", { path: "/home", source: "tmpfs", type: "tmpfs" }],
   ])("a plan warns about %s %j, which an apply cannot test", async (kind, settings) => {
     expect(await planCodes(kind, settings)).toContain(unverified);
+  });
+});
+
+describeLab("a replaced host key", () => {
+  const { host, apply, problem } = createKindFixture();
+
+  test("is kept, and later changes to sudoers are not mistaken for lockouts", {
+    tags: ["exhaustive"],
+  }, async () => {
+    const content = await host().must("ssh-keygen -q -t ed25519 -N '' -f /root/new && cat /root/new");
+    const key = { path: "/etc/ssh/ssh_host_ed25519_key", content, mode: "0600" };
+    await host().must(`rm -f ${key.path}.pub`);
+    expect(problem(await apply("file", key))).toContain("has replaced a host key");
+    const { diagnostics } = await apply("sudoers", {
+      name: "other",
+      users: ["plain"],
+      commands: ["/bin/ls"],
+    });
+    expect(diagnostics.map(({ severity }) => severity)).toEqual(["warning"]);
+    expect(await host().must("sudo -l -U plain")).toContain("/bin/ls");
   });
 });

@@ -1,0 +1,166 @@
+/**
+ * @module Makes a change to guarded objects as an unconfirmed change. The objects are saved first, and they are restored
+ * if their programs reject them or a new login fails.
+ */
+import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
+import { lines, type Script, script } from "../../host/shell/script.ts";
+import {
+  beginUnconfirmedChange,
+  confirmChange,
+  finishChange,
+  type PendingChange,
+  rollBackAbandonedChange,
+  rollbackDirectory,
+} from "../../host/shell/unconfirmed-change.ts";
+import { HostError, type Session } from "../../host/ssh/index.ts";
+import { quickScript } from "../../resources/framework/operation.ts";
+import {
+  buildSshdRestart,
+  buildSshdRestartUndo,
+  hasChanged,
+  type InspectedChange,
+  listSshPorts,
+  needsSshdRestart,
+  replacesHostKey,
+} from "../../resources/index.ts";
+import { isWithin } from "../../values/host-path.ts";
+import {
+  confirmOverNewLogin,
+  createPendingChange,
+  getCurrentPort,
+  lockoutFailure,
+  rollBack,
+} from "../access/pending-change.ts";
+import { type OperationRunState, performOperations } from "../apply/perform-operations.ts";
+import { InstanceFailure } from "../provider-context.ts";
+import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
+import { invalidContentError, listFindings } from "./guard-diagnostics.ts";
+import { forgetGuardedPaths } from "./guarded-paths.ts";
+import { inspectObjects } from "./inspect-objects.ts";
+import { buildSnapshot } from "./snapshot.ts";
+
+/** The number of new ports on which a login is tried after sshd has moved. */
+const maxOtherPorts = 2;
+
+const lockoutAdvice =
+  'To replace the access that Conn3x uses, first grant the new access, switch the ssh block to it, and then remove the old access. To remove a step but keep its object, set on_remove = "keep" and apply that first.';
+
+/** Runs a task while no other step of the run has an unconfirmed change on the host. */
+export const withRollbackLock = <T>({ context, session }: GuardedStep, task: () => Promise<T>): Promise<T> =>
+  context.locks.withLock(`${getHostIdentity(session)} ${rollbackDirectory}`, task);
+
+/**
+ * Runs `modify` as an unconfirmed change, and returns its result.
+ *
+ * @throws InstanceFailure if `modify` fails or the change was rolled back
+ */
+export const protectChange = <T>(
+  step: GuardedStep,
+  change: GuardedChange,
+  progress: OperationRunState,
+  modify: () => Promise<T>,
+): Promise<T> =>
+  withRollbackLock(step, () => modifyAndTest(step, change, progress, modify)).finally(() =>
+    forgetGuardedPaths(step.context, step.session),
+  );
+
+async function modifyAndTest<T>(
+  { context, session }: GuardedStep,
+  change: GuardedChange,
+  progress: OperationRunState,
+  modify: () => Promise<T>,
+): Promise<T> {
+  const { subject, guards, login } = change;
+  // These scripts leave the step's object alone, so they do not count as its progress.
+  const run = (purpose: string, body: Script) =>
+    performOperations(session, [quickScript(purpose, body)], { ...progress });
+  const pending = createPendingChange(
+    session,
+    guards.length === 0 ? 0 : maxOtherPorts,
+    isPrivileged(session),
+  );
+  const doneBefore = progress.done;
+  const undo = async () => {
+    const { isRestored, text } = await rollBack(session, pending);
+    if (!isRestored) return text;
+    if (!isFullySaved(change)) return `Only the changes to ${subject} were rolled back.`;
+    progress.done = doneBefore;
+    return text;
+  };
+
+  await run(`save ${subject}`, buildBeginning(change, pending));
+  let result: T;
+  let inspected: InspectedChange;
+  try {
+    const before = await inspectObjects(session, change);
+    result = await modify();
+    inspected = { before, after: await inspectObjects(session, change), login };
+    const invalid = listFindings(change, inspected).find(({ type }) => type === "invalid");
+    if (invalid !== undefined)
+      throw new InstanceFailure(invalidContentError(invalid, progress.isQuiet === true));
+    if (needsSshdRestart(inspected)) await run("restart sshd", buildSshdRestart(pending.directory));
+  } catch (error) {
+    const outcome = await undo();
+    if (!(error instanceof InstanceFailure)) throw error;
+    throw new InstanceFailure({ ...error.diagnostic, detail: `${error.diagnostic.detail}\n${outcome}` });
+  }
+
+  if (needsNewLogin(change, inspected)) {
+    await run("start the rollback timer", finishChange(pending));
+    const ports = needsSshdRestart(inspected) ? listSshPorts(inspected.after) : [];
+    const otherPorts = ports.filter((port) => port !== getCurrentPort(session)).slice(0, maxOtherPorts);
+    const refusal = await confirmOverNewLogin(session, pending, otherPorts, progress.note);
+    if (refusal === undefined) return result;
+    const host = getHostIdentity(session);
+    if (onlyReplacesHostKey(change, inspected)) context.hostsWithNewKeys.add(host);
+    const isExpected =
+      refusal instanceof HostError &&
+      refusal.code === "host_key_changed" &&
+      context.hostsWithNewKeys.has(host);
+    if (!isExpected)
+      throw lockoutFailure(session, `change ${subject}`, refusal, `${await undo()}\n${lockoutAdvice}`);
+    const detail = `This run has replaced a host key of ${session.login.host}, so Conn3x could not test a new login. This run continues over its existing connection. Update host_key or known_hosts before the next run.`;
+    progress.note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
+  }
+  await run("confirm the change", confirmChange(pending));
+  return result;
+}
+
+const isPrivileged = ({ login, access }: Session): boolean =>
+  (login.become ? login.becomeUser : access.current()?.user) === "root";
+
+/** Checks whether restoring the guarded paths undoes the whole step. */
+const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>
+  declared.every((path) => paths.some((saved) => isWithin(path, saved)));
+
+function buildBeginning(change: GuardedChange, pending: PendingChange): Script {
+  const { save, restore } = buildSnapshot(change, pending.directory);
+  const undo = script`${restore}
+c3x_restored=$?
+${buildSshdRestartUndo(pending.directory)} && exit $c3x_restored`;
+  return lines([
+    rollBackAbandonedChange,
+    beginUnconfirmedChange({ ...pending, change: save, undo, isOpen: true }),
+  ]);
+}
+
+/**
+ * Checks whether a change can have affected the login. An additional key cannot, and skipping its test avoids connections
+ * that would count towards a rate limit such as `ufw limit`.
+ */
+function needsNewLogin(change: GuardedChange, inspected: InspectedChange): boolean {
+  if (!change.affectsLogin) return false;
+  const sections = [...inspected.before.names, ...inspected.after.names].filter(
+    (name) => name !== "key-lines",
+  );
+  return (
+    change.guards.length === 0 ||
+    listFindings(change, inspected).length > 0 ||
+    sections.some((name) => hasChanged(inspected, name))
+  );
+}
+
+/** Checks whether the only problem of a change is a new host key, which no later login of the run can accept. */
+const onlyReplacesHostKey = (change: GuardedChange, inspected: InspectedChange): boolean =>
+  replacesHostKey(inspected) && listFindings(change, inspected).length === 1;
