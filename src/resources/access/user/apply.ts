@@ -19,7 +19,7 @@ import {
 } from "../shared/accounts/account-script-builder.ts";
 import { selectAccountTools } from "../shared/accounts/hooks.ts";
 import { renewAccountLogins } from "../shared/accounts/renew-logins.ts";
-import { findMissingGroup, findUserProblem } from "./check.ts";
+import { deletesSshdUser, findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, findHomeToCreate, hasAnyField } from "./differences.ts";
 import type { ShadowEntry, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
@@ -38,7 +38,7 @@ export function applyUser(
   const tools = selectAccountTools(database);
   if (isDesiredAbsent(desired)) {
     const removesHome = desired.remove_home === true;
-    return buildAccountOperations(
+    const deletion = buildAccountOperations(
       tools,
       `delete the user ${name}`,
       user
@@ -49,6 +49,7 @@ export function applyUser(
         : [],
       removesHome,
     );
+    return deletesSshdUser(desired, facts) ? [...deletion, renewAccountLogins()] : deletion;
   }
   const { joining, leaving } = diffUserGroups(desired, facts, changes);
   const operations = [

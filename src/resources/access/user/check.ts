@@ -83,8 +83,18 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
     ...(context && context.login?.user === planned.name
       ? warnAboutLoginLockout(planned, facts, context)
       : []),
+    ...(context?.login && deletesSshdUser(planned, facts) ? [sshdUserWarning] : []),
   ];
 }
+
+/** Checks whether a step deletes the account that sshd uses for privilege separation. See sshd(8). */
+export const deletesSshdUser = (planned: Planned<UserSettings>, { user }: UserFacts): boolean =>
+  isDesiredAbsent(planned) && user?.name === "sshd";
+
+const sshdUserWarning = lockoutWarning(
+  "name",
+  "This step deletes the user sshd, without which OpenSSH's server refuses all logins.",
+);
 
 function warnAboutMissingShell(
   planned: Planned<UserSettings>,
