@@ -20,7 +20,7 @@ import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resourc
 import { getKeepReason } from "../objects/object-removal.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
-import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
@@ -106,13 +106,17 @@ async function checkProposal(
   ssh: Value | undefined,
   proposal: ProposalInRun,
 ): Promise<GuardPlanResult> {
+  const session = findSession(context, ssh);
+  if (session === undefined || context.failedSessions.has(session)) return nothingToReport;
   try {
-    const session = getSession(context, ssh);
-    if (context.failedSessions.has(session)) return nothingToReport;
     return await checkOnHost({ context, session, kind }, proposal);
   } catch (error) {
-    if (error instanceof HostError || error instanceof InstanceFailure) return nothingToReport;
-    throw error;
+    if (!(error instanceof HostError)) throw error;
+    // The kind's own checks report a host that cannot be reached.
+    if (error.code !== "timeout" && error.code !== "too_much") return nothingToReport;
+    const text = `The plan could not check whether this step affects the login: ${error.message}.`;
+    const change = { subject: "a protected file", affectsLogin: false };
+    return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
   }
 }
 
@@ -153,7 +157,9 @@ async function checkOnHost(
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
   return {
-    diagnostics: (lockout === undefined ? findings : [lockout]).map((one) => accessWarning(one, change)),
+    diagnostics: (lockout === undefined ? findings : [lockout]).map((one) =>
+      accessWarning(one, change, isQuiet),
+    ),
     ...(needsSshdRestart(inspected) && {
       besides: { text: ["restarts sshd to test a new login"], removes: [] },
     }),

@@ -24,11 +24,22 @@ export function invalidContentError({ text, output = [] }: GuardFinding, isQuiet
   return errorDiagnostic("guarded-file-rejected", "Invalid system configuration", detail);
 }
 
-/** Returns the plan's warning for a finding of the type `lockout` or `unverified`. */
-export function accessWarning({ type, text }: GuardFinding, { affectsLogin }: GuardedChange): Diagnostic {
+/**
+ * Returns the plan's warning for a finding of the type `lockout` or `unverified`.
+ *
+ * @param isQuiet whether to omit the finding's text, because it may name a sensitive path or port
+ */
+export function accessWarning(
+  { type, text }: GuardFinding,
+  { subject, affectsLogin }: Pick<GuardedChange, "subject" | "affectsLogin">,
+  isQuiet = false,
+): Diagnostic {
+  const problem = isQuiet
+    ? `This step changes ${subject} in a way that can make the host unreachable. The details are hidden because the configuration contains sensitive values.`
+    : text;
   const detail = affectsLogin
-    ? `${text} Conn3x tests a new login after the change, and rolls the change back if that login fails.`
-    : `${text} Make sure that you have console access to the host before the change takes effect.`;
+    ? `${problem} Conn3x tests a new login after the change, and rolls the change back if that login fails.`
+    : `${problem} Make sure that you have console access to the host before the change takes effect.`;
   return type === "lockout"
     ? warningDiagnostic("login-access-removed", "Change removes access for the current login", detail)
     : warningDiagnostic("access-not-verified", "Change may make the host unreachable", detail);

@@ -8,12 +8,7 @@ import { connectionScript } from "../../resources/framework/accounts/ssh-connect
 import { isResponseError } from "../../resources/framework/fact-query.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { type Sections, takeRecords } from "../../resources/framework/query-output-sections.ts";
-import {
-  buildGuardDefinitions,
-  buildInspection,
-  type Guard,
-  type InspectedChange,
-} from "../../resources/index.ts";
+import { buildGuardDefinitions, buildInspection, type InspectedChange } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { loadSmallLocalContent } from "../apply/load-upload-files.ts";
 import { logOptions } from "../hosts/query-host.ts";
@@ -88,9 +83,9 @@ const asInput = ({ text }: Script): Script => script`printf '%s\n' ${`{\n${text}
 /** Scripts reach their shells on standard input, because they can contain secrets and all users can see arguments. */
 function buildRehearsal({ guards, paths, declared, login }: GuardedChange, steps: readonly Script[]): Script {
   const inside = (body: Script) => script`${asInput(body)} | c3x_run_inside`;
-  const inspect = (protects: Guard["protects"]) =>
+  const inspect = (isOutside: boolean) =>
     buildInspection(
-      guards.filter((guard) => guard.protects === protects),
+      guards.filter((guard) => (guard.needsDevices === true) === isOutside),
       login,
     );
   const body = lines([
@@ -101,8 +96,8 @@ c3x_sshd_running=$(c3x_find_sshd)
 export c3x_sshd_running
 c3x_create_sandbox /etc /usr /var "$c3x_home" ${[...paths, ...declared]} >/dev/null && c3x_add_account "$c3x_entry" || exit
 c3x_inspect() {
-${inspect("boot")}
-${inside(inspect("login"))}
+${inspect(true)}
+${inside(inspect(false))}
 }
 c3x_inspect`,
     ...steps.map((step) => script`${inside(step)} >/dev/null || exit`),
@@ -113,7 +108,7 @@ ${connectionScript}
 ${asInput(body)} | SSH_CONNECTION=$connection timeout ${timeoutSeconds} unshare -m sh 2>/dev/null`;
 }
 
-/** Parses the four responses of a rehearsal: the boot and login objects before the change, and both after it. */
+/** Parses the four responses of a rehearsal: from outside and inside the view, before and after the change. */
 function parseRehearsal(stdout: Buffer): readonly [before: Sections, after: Sections] {
   let rest = stdout;
   const next = () => {

@@ -31,8 +31,10 @@ c3x_create_sandbox() {
   done
   set +f
   mkdir -p $c3x_root/run/sshd && mount -n -t tmpfs -o size=1m,mode=0755 tmpfs $c3x_root/dev && ln -s /proc/self/fd $c3x_root/dev/fd || return
+  # These are the host's real device nodes. A read-only mount protects their owner and mode, and still allows writing data.
   for c3x_device in null zero random urandom; do
-    : >$c3x_root/dev/$c3x_device && mount -n -o bind /dev/$c3x_device $c3x_root/dev/$c3x_device || return
+    c3x_node=$c3x_root/dev/$c3x_device
+    : >$c3x_node && mount -n -o bind /dev/$c3x_device $c3x_node && mount -n -o remount,bind,ro $c3x_node || return
   done
 }
 

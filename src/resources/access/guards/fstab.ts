@@ -21,6 +21,7 @@ export const fstabGuard: Guard = {
   paths: [fstabPath],
   protects: "boot",
   hasValidator: true,
+  needsDevices: true,
   inspect: raw(inspectFstab),
   compare(change) {
     const text = `After this step, ${fstabPath} has an entry that would stop the next boot. Correct the entry, or add the option "nofail" if the host can boot without it.`;

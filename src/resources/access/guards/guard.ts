@@ -35,6 +35,11 @@ export interface Guard {
   readonly protects: "login" | "boot";
   /** Whether the object is also checked if the run does not use SSH. Defaults to false. */
   readonly hasValidator?: true;
+  /**
+   * Whether the inspection needs the host's devices, which a rehearsal hides. It then runs outside the rehearsal, and reads
+   * the files below `$c3x_root`. Defaults to false.
+   */
+  readonly needsDevices?: true;
   /** A read-only script that prints sections for {@link compare}. It can use the definitions in `inspect.sh`. */
   readonly inspect: Script;
   /** Returns the problems that the change introduces. Problems that existed before are not reported. */

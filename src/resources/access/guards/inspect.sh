@@ -16,10 +16,11 @@ c3x_read_account() {
 }
 
 # c3x_as_login COMMAND...
-# Runs COMMAND with the login user's privileges, or with the current ones if that is not possible.
+# Runs COMMAND with the login user's privileges, or with the current ones if that is not possible. COMMAND cannot gain
+# privileges, because a rehearsal contains sudo rules that the user has not been granted yet.
 c3x_as_login() {
-  if setpriv --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups true 2>/dev/null; then
-    setpriv --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups "$@"
+  if setpriv --no-new-privs --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups true 2>/dev/null; then
+    setpriv --no-new-privs --reuid "$c3x_uid" --regid "$c3x_gid" --init-groups "$@"
   else "$@"; fi
 }
 
@@ -70,7 +71,7 @@ c3x_print_settings() {
 c3x_list_includes() (
   c3x_keyword=$1 c3x_base=$2 c3x_depth=$3
   shift 3
-  cat -- "$@" 2>/dev/null </dev/null | awk -v keyword="^($c3x_keyword)\$" '
+  for c3x_file do [ ! -f "$c3x_file" ] || cat -- "$c3x_file"; done 2>/dev/null </dev/null | awk -v keyword="^($c3x_keyword)\$" '
     { gsub(/["=]/, " ") }
     tolower($1) ~ keyword { for (i = 2; i <= NF && $i !~ /^#/; i++) print $i }' |
     while IFS= read -r c3x_name; do
