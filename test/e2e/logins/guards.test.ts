@@ -60,6 +60,16 @@ const moreBreakingSteps: readonly Row[] = [
   ["line", { path: "/home/deploy/.bashrc", line: "exit", insert_before: "BOF", create: true }, lockout],
   ["permissions", { path: "/usr/sbin/sshd", mode: "0644" }, lockout],
   ["permissions", { path: "/home", mode: "0700" }, lockout],
+  ["directory", { path: "/run/sshd", owner: "sshd" }, rejected],
+  ["directory", { path: "/run/sshd", mode: "0775" }, rejected],
+  ["absent", { path: "/run/sshd", recurse: true }, rejected],
+  ["user", { name: "sshd", state: "absent" }, lockout],
+  ["line", { path: "/etc/environment", line: "PATH=/opt/app/bin:$PATH", create: true }, unverified],
+  [
+    "file",
+    { path: "/etc/systemd/system/service.d/a.conf", content: "[Service]\nPrivateNetwork=yes\n" },
+    unverified,
+  ],
   ["file", { path: "/etc/nologin", content: "closed\n" }, lockout],
   ["line", { path: "/etc/pam.d/sshd", line: "account required pam_deny.so" }, unverified],
   ["limits", { name: "a", domain: "deploy", hard: { nonewprivs: "1" } }, lockout],
@@ -75,7 +85,7 @@ describeLab("guards on the objects that a login needs", () => {
   const { lab, host, ssh, apply, made, settled, driver, problem, planProblems } = createKindFixture();
   const sh = async (text: string) => (await host().must(text)).trim();
   const guardedPaths =
-    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/systemd/system/ssh* /usr/bin/sudo /usr/sbin/sshd /home /run/conn3x-trial /tmp/conn3x*";
+    "/etc/ssh /etc/sudoers* /etc/pam.d /etc/security /etc/passwd /etc/shadow /etc/group /etc/fstab /etc/nologin /etc/environment /etc/systemd/system/service.d /etc/systemd/system/ssh* /usr/bin/sudo /usr/sbin/sshd /home /run/conn3x-trial /tmp/conn3x*";
   const snapshot = () =>
     sh(
       `find ${guardedPaths} ! -name '*-' ! -empty -printf '%p %y %m %u:%g %l\\n' -type f -exec cksum {} + 2>/dev/null | sort`,
@@ -194,11 +204,62 @@ describeLab("guards on the objects that a login needs", () => {
     expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
   });
 
+  test("keeps the repair of a configuration although sshd's runtime directory is missing", async () => {
+    await made("directory", { path: "/srv/connected" });
+    await sh(`echo NoSuchOption yes >${dropIn}; rmdir /run/sshd`);
+    await made("file", { path: dropIn, content: "MaxAuthTries 5\n" });
+    expect(await sh(`cat ${dropIn}`)).toBe("MaxAuthTries 5");
+  });
+
   test("follows sshd to a port that a file selects", async () => {
     expect(problem(await apply("file", { path: dropIn, content: "Port 2222\n" }))).toContain(
       "Set port = 2222",
     );
     expect(await sh("ss -Hltn 'sport = 2222'")).not.toBe("");
+  });
+
+  /** Runs a script, and another one when the test has finished. */
+  async function prepare(setUp: string, cleanUp: string): Promise<void> {
+    onTestFinished(async () => void (await sh(cleanUp)));
+    await sh(setUp);
+  }
+
+  test("a plan does not change a device that a masked unit links to", async () => {
+    const path = "/etc/systemd/system/sshd.socket";
+    await prepare(`ln -s /dev/null ${path}`, `rm ${path}; chmod 666 /dev/null`);
+    await planProblems("permissions", { path, mode: "0644" });
+    expect(await sh("stat -c %a /dev/null")).toBe("666");
+  });
+
+  test("a plan does not let the login's startup files gain privileges", async () => {
+    const startup = "grep -q 'NoNewPrivs:.1' /proc/self/status || printenv SSH_CONNECTION >/dev/null || exit";
+    await prepare(
+      `cp -a ~deploy/.bashrc /root/bashrc; echo "${startup}" >~deploy/.bashrc`,
+      "mv /root/bashrc ~deploy/.bashrc",
+    );
+    // A rehearsal that could gain privileges would stop at the first line, and would miss the effect of the second.
+    expect(await planCodes("line", { path: "/home/deploy/.bashrc", line: "exit" })).toEqual([lockout]);
+  });
+
+  test("a plan checks the target of a linked ruleset, and survives a link to a device", async () => {
+    await prepare(
+      "echo 'flush ruleset' >/srv/rules; ln -s /srv/rules /etc/nftables.conf; ln -s /dev/zero /etc/sudoers.d/a.b",
+      "rm /etc/nftables.conf /etc/sudoers.d/a.b",
+    );
+    const content = "table inet a { chain b { type filter hook input priority 0; policy drop; }; }\n";
+    expect(await planCodes("file", { path: "/etc/nftables.conf", content, follow: true })).toEqual([
+      unverified,
+    ]);
+    expect(await planCodes("file", { path: keys, content: "" })).toEqual([lockout]);
+  });
+
+  test.each<readonly [string, PlainObject, string]>([
+    ["file", { path: dropIn, secret_content: "Port 22987\n" }, "22987"],
+    ["link", { path: dropIn, target: "/etc/shadow" }, "99999"],
+  ])("a plan of %s %j does not quote %s", async (kind, settings, secret) => {
+    const problems = JSON.stringify(await planProblems(kind, settings));
+    expect(problems).toContain("sshd");
+    expect(problems).not.toContain(secret);
   });
 
   test("a plan does not reach the real files through /proc", async () => {
@@ -221,6 +282,7 @@ describeLab("guards on the objects that a login needs", () => {
       },
     ],
     ["file", { path: "/etc/default/dropbear", content: "DROPBEAR_PORT=2\n" }],
+    ["link", { path: "/etc/systemd/system/sysinit.target", target: "/dev/null" }],
     ["line", { path: "/etc/crypttab", line: "data /dev/missing none", create: true }],
     ["mount", { path: "/home", source: "tmpfs", type: "tmpfs" }],
   ])("a plan warns about %s %j, which an apply cannot test", async (kind, settings) => {

@@ -9,6 +9,8 @@ const pamFiles =
     .map((name) => `/etc/pam.d/${name}`);
 /** The PAM services that matter only to a login that escalates its privileges without sudo. */
 const otherPamFiles = ["/etc/pam.d/su", "/etc/pam.d/doas"];
+/** pam_env(8) reads this file without expanding variables, so `PATH=/opt/bin:$PATH` hides sudo and the shell's tools. */
+const environmentFile = "/etc/environment";
 const accessFiles = ["/etc/hosts.allow", "/etc/hosts.deny", "/etc/security/access.conf"];
 
 /** Matches a limit (limits.conf(5)) that forbids sudo or logins, or that is too low to start a shell. */
@@ -22,12 +24,14 @@ export const loginPolicyGuard: Guard = {
     ...pamFiles,
     ...otherPamFiles,
     ...accessFiles,
+    environmentFile,
     "/etc/security/limits.conf",
     "/etc/security/limits.d",
   ],
   protects: "login",
   inspect: script`c3x_print_settings pam ${pamFiles}
 c3x_print_settings other-pam ${otherPamFiles}
+c3x_section login-path; grep -E '^[[:space:]]*(export )?PATH=' ${environmentFile} 2>/dev/null
 c3x_print_settings access ${accessFiles}
 c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.conf`,
   compare(change) {
@@ -42,6 +46,9 @@ c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.con
       "the PAM configuration of sshd or sudo": hasChanged(change, "pam"),
       "the PAM configuration of su or doas":
         login.user !== "root" && login.sudo === undefined && hasChanged(change, "other-pam"),
+      "PATH to a value without /usr/bin":
+        hasChanged(change, "login-path") &&
+        !/[="':]\/usr\/bin\/?(?:[:"']|$)/.test(after.lines("login-path").at(-1) ?? "=/usr/bin"),
       "the list of clients that may log in": hasChanged(change, "access"),
       [`a resource limit of ${login.user}`]: listChangedLines(change, "limits").some(blocksLogin),
     };

@@ -3,8 +3,9 @@ import { type Sections, script } from "../../framework/index.ts";
 import { type Guard, hasChanged, type InspectedChange, listChangedLines } from "./guard.ts";
 
 const units = ["ssh.service", "sshd.service", "ssh.socket", "sshd.socket"];
-const unitFiles = ["/etc", "/usr/lib", "/lib"].flatMap((root) =>
-  units.map((unit) => `${root}/systemd/system/${unit}`),
+/** The drop-ins in `service.d` and `socket.d` apply to all units of that type. See systemd.unit(5). */
+const unitFiles = ["/etc", "/usr/local/lib", "/usr/lib", "/lib"].flatMap((root) =>
+  [...units, "service", "socket"].map((unit) => `${root}/systemd/system/${unit}`),
 );
 const optionFiles = ["/etc/default/ssh", "/etc/sysconfig/sshd", "/etc/conf.d/sshd"];
 const bootLinks = units.map(
@@ -17,7 +18,7 @@ const program = "/usr/sbin/sshd";
 
 /** Matches the lines of a unit that cannot prevent sshd from starting or from accepting connections. */
 const harmlessLine =
-  /^\s*(?:\[\w+\]\s*$|(?:Description|Documentation|After|Wants|Restart\w*|StartLimit\w+|Nice|OOM\w+|CPUWeight|IOWeight)\s*=)/;
+  /^\s*(?:\[\w+\]\s*$|Wants=network-online\.target\s*$|(?:Description|Documentation|After|Restart\w*|StartLimit\w+|Nice|OOM\w+|CPUWeight|IOWeight)\s*=)/;
 
 /** The guard of the SSH server's service. */
 export const sshServiceGuard: Guard = {

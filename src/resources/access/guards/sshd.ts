@@ -12,29 +12,39 @@ import {
 } from "./guard.ts";
 import inspectSshd from "./sshd.sh";
 
+/** The directories that distributions use for privilege separation. sshd refuses logins unless only root can write to it. */
+const separationDirectories = ["/run/sshd", "/var/run/sshd", "/var/empty", "/usr/share/empty.sshd"];
+
 /** The guard of sshd's configuration. */
 export const sshdGuard: Guard = {
   subject: "the configuration of sshd",
-  paths: [mainFile, `${mainFile}.d`, "/etc/ssh/sshrc"],
+  paths: [mainFile, `${mainFile}.d`, "/etc/ssh/sshrc", ...separationDirectories],
   discover: raw(`{ c3x_list_includes include /etc/ssh 3 ${mainFile}
 c3x_dump_sshd | sed -En 's,^(hostkey|hostcertificate|trustedusercakeys|revokedkeys) /,/,p'; } | c3x_guard`),
   protects: "login",
   hasValidator: true,
   inspect: raw(inspectSshd),
   compare(change) {
-    const errors = findNewErrors(change, "sshd rejects its configuration after this step.", listErrors);
+    // sshd checks its directory last, and the directory is missing while the service is stopped. That error must not
+    // undo the repair of a configuration that has stopped the service.
+    const isRelevant = (line: string) =>
+      !change.before.has("sshd-errors") || !line.includes("privilege separation directory");
+    const errors = findNewErrors(change, "sshd rejects its configuration after this step.", (sections) =>
+      listErrors(sections).filter(isRelevant),
+    );
     return errors.length > 0 ? errors : findLockouts(change);
   },
 };
 
-/** The directory for privilege separation is missing whenever the service is stopped, which is not an error. */
+/** sshd quotes the lines that it rejects, and they can come from a private file. Only plain words are kept. */
+const hideFileContent = (message: string): string =>
+  message.replace(/(?<= line \d+: .*)\S+/g, (word) => (/^"?[\w.,-]{1,32}"?[:.]?$/.test(word) ? word : "…"));
+
 const listErrors = (sections: Sections): readonly string[] =>
   sections
     .lines("sshd-errors")
-    .map((line) => line.trim())
-    .filter(
-      (line) => !/terminating, \d+ bad|privilege separation directory|Deprecated option|^@|^$/.test(line),
-    );
+    .map((line) => hideFileContent(line.trim()))
+    .filter((line) => !/terminating, \d+ bad|Deprecated option|^@|^$/.test(line));
 
 /** The output of `sshd -T` is itself a valid configuration file. */
 const toConfig = (sections: Sections) => new Map([[mainFile, sections.lines("sshd-settings")]]);
@@ -48,7 +58,8 @@ export const replacesHostKey = ({ before, after }: InspectedChange): boolean =>
   before.lines("host-keys").some((key) => !after.lines("host-keys").includes(key));
 
 /** Checks whether sshd must be restarted before a new login can test a change to its configuration. */
-export const changesSshdSettings = (change: InspectedChange): boolean => hasChanged(change, "sshd-settings");
+export const changesSshdSettings = (change: InspectedChange): boolean =>
+  hasChanged(change, "sshd-settings") || hasChanged(change, "sshd-errors");
 
 /** Matches the settings that can block a login in ways that depend on the client, the network or other programs. */
 const riskySetting =

@@ -12,7 +12,7 @@ const watchFiles = (subject: string, risk: string, paths: readonly string[]): Gu
   protects: "boot",
   inspect: script`c3x_section ${subject}
 for c3x_path in ${paths}; do
-  find -H "$c3x_root$c3x_path" -type l -print -o -type f -exec grep -Eahv '^[[:space:]]*(#|$)' {} + 2>/dev/null | cksum
+  find -L "$c3x_path" ! -type d ! -type f -print -o -type f -exec grep -Eahv '^[[:space:]]*(#|$)' {} + 2>/dev/null | cksum
 done`,
   compare: (change) =>
     hasChanged(change, subject)
@@ -40,7 +40,11 @@ const bootGuard = watchFiles("the boot configuration", "stop the next boot", [
   "/etc/default/grub.d",
   "/etc/kernel/cmdline",
   "/etc/inittab",
-  "/etc/systemd/system/default.target",
+  ...["default", "sysinit", "basic", "local-fs", "sockets", "network", "multi-user"].map(
+    (name) => `/etc/systemd/system/${name}.target`,
+  ),
+  "/sbin/init",
+  "/usr/sbin/init",
   "/etc/ld.so.preload",
   "/boot",
 ]);
@@ -72,7 +76,7 @@ const firewallGuard: Guard = {
   subject: "the stored firewall rules",
   paths: rulesetFiles,
   protects: "boot",
-  inspect: script`for c3x_path in ${rulesetFiles}; do c3x_print_settings ruleset "$c3x_root$c3x_path"; done`,
+  inspect: script`for c3x_path in ${rulesetFiles}; do c3x_print_settings ruleset "$c3x_path"; done`,
   compare({ before, after, login }) {
     if (login === undefined) return [];
     const port = parseConnection(before)?.serverPort ?? login.port;

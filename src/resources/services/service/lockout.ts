@@ -26,6 +26,11 @@ const essentialServices = [
     exception: "another service configures the network",
   },
   {
+    pattern: /^(?:default|sysinit|basic|local-fs|sockets|network|multi-user)\.target$/,
+    subject: "A target that the boot needs",
+    exception: "the host boots into another target",
+  },
+  {
     // Stopping this unit creates /run/nologin. See systemd-user-sessions.service(8).
     pattern: /^systemd-user-sessions(?:\.service)?$/,
     subject: "The service that permits user sessions",
