@@ -18,6 +18,7 @@ import {
   defineStep,
   didYouMean,
   errorAt,
+  getFileText,
   markPersistentIfMisspelled,
   matching,
   nameImport,
@@ -31,6 +32,7 @@ import {
   type Script,
   script,
   slowScript,
+  splitNonEmptyLines,
   splitWords,
   string,
   systemFile,
@@ -39,7 +41,14 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { type LocaleFacts, listPath, localeFacts, settingsPaths } from "./facts.ts";
-import { charmapName, definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
+import {
+  charmapName,
+  definitionName,
+  isBuiltIn,
+  isEntryForLocale,
+  normalizeLocale,
+  withCodeset,
+} from "./names.ts";
 
 type LocaleSettings = typeof localeSettings;
 
@@ -202,10 +211,23 @@ function removeLocale({
   if (isBuiltIn(name)) return operations;
   if (facts.list.content !== undefined && !facts.unlisted)
     operations.push(...writeList(name, `# ${listed} ${charmap}`, facts));
-  const names = [...new Set([name, listed].map(normalizeLocale))];
+  const names = [...new Set([name, listed, ...listAliases(listed, charmap, facts)].map(normalizeLocale))];
   if (facts.available && deletes)
     operations.push(slowScript(`delete the locale ${name}`, deleteFromArchive(names), { work: "locales" }));
   return operations;
+}
+
+/**
+ * Returns the second name that localedef gives to a locale without a character set, such as `en_US.iso88591` for
+ * `en_US`. It is omitted if another line of `/etc/locale.gen` generates it.
+ */
+function listAliases(listed: string, charmap: string, { list }: LocaleFacts): readonly string[] {
+  if (charmap === "" || charmapName(listed) !== undefined) return [];
+  const alias = withCodeset(listed, charmap);
+  const hasOwnLine = splitNonEmptyLines(getFileText(list)).some(
+    (line) => isEntryForLocale(line, alias) && !isEntryForLocale(line, listed),
+  );
+  return hasOwnLine ? [] : [alias];
 }
 
 /** Returns a script that deletes locales. localedef never shrinks the archive, so an empty archive is removed. */

@@ -11,6 +11,10 @@ export const normalizeLocale = (name: string): string =>
 /** Returns the name of a locale's definition file in `/usr/share/i18n/locales`. */
 export const definitionName = (name: string): string => name.replace(/\.[^@]*/, "");
 
+/** Returns a locale name with the given character map. For example, `sr_RS@latin` becomes `sr_RS.UTF-8@latin`. */
+export const withCodeset = (name: string, charmap: string): string =>
+  definitionName(name).replace(/@|$/, (end) => `.${charmap}${end}`);
+
 /** Returns whether a locale is built into the C library and does not have to be generated. */
 export const isBuiltIn = (name: string): boolean => ["C", "POSIX", "C.utf8"].includes(normalizeLocale(name));
 
@@ -21,8 +25,7 @@ export const isBuiltIn = (name: string): boolean => ["C", "POSIX", "C.utf8"].inc
 export function isEntryForLocale(line: string, name: string): boolean {
   const [listed = "", charmap, ...more] = splitWords(line);
   if (charmap === undefined || more.length > 0) return false;
-  const withCodeset = definitionName(listed).replace(/@|$/, (end) => `.${charmap}${end}`);
-  return [listed, withCodeset].map(normalizeLocale).includes(normalizeLocale(name));
+  return [listed, withCodeset(listed, charmap)].map(normalizeLocale).includes(normalizeLocale(name));
 }
 
 /** Returns the character map that a locale's name specifies, such as `UTF-8` for `de_DE.utf8`, or undefined if it has none. */
