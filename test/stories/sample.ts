@@ -28,6 +28,6 @@ export const systemSample: StorySample = {
   reboot: { seed: 401, count: 2 },
   services: { seed: 401, count: 2 },
   settings: { seed: 401, count: 2 },
-  software: { seed: 401, count: 0 },
+  software: { seed: 402, count: 1 },
   volumes: { seed: 401, count: 2 },
 };

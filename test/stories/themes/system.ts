@@ -56,7 +56,9 @@ const services: Theme = {
 
 const software: Theme = {
   name: "software",
-  prepare: "echo a >a; echo b >b; update-alternatives --install /usr/local/bin/story story /srv/story/a 1",
+  // The first installation creates apt's extended_states, and updates the sections of other packages in dpkg's status.
+  prepare: `apt-get -qy install tree; apt-get -qy purge tree
+echo a >a; echo b >b; update-alternatives --install /usr/local/bin/story story /srv/story/a 1`,
   probe: `dpkg-query -W -f 'package:$\{Package} $\{Status} $\{Version}\\n' | grep -v not-installed
 echo 'GET debconf/priority' | debconf-communicate | sed 's/^/debconf /'`,
   templates: [
