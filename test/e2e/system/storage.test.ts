@@ -24,6 +24,7 @@ describeLab("storage kinds", () => {
     planText,
     refreshedPlanErrors,
     applyText,
+    forcedApplyErrors,
     removed,
     imported,
   } = setUpSystemTests();
@@ -100,6 +101,26 @@ describeLab("storage kinds", () => {
       await must("findmnt /mnt/to/sub");
       await removed("mount", recursive);
       await must("! findmnt /mnt/to && findmnt /srv/from/sub");
+    });
+
+    test.each([
+      ["a tmpfs", tmpfs, "foreign"],
+      ["a tmpfs with the same source", tmpfs, "tmpfs"],
+      ["a bind mount", { ...bind, source: "/usr/share" }, "foreign"],
+    ])("does not unmount or remount a file system that covers %s", async (_, source, name) => {
+      const settings = { options: [], ...source, path: "/mnt/stacked" };
+      const made = await settled("mount", settings);
+      await must(`mount -t tmpfs ${name} /mnt/stacked; echo precious >/mnt/stacked/data`);
+      const inspect = () => must("grep /mnt/stacked /proc/mounts /etc/fstab; cat /mnt/stacked/data");
+      const before = await inspect();
+      const advice = 'run "umount /mnt/stacked"';
+      for (const change of [{ options: [...settings.options, "ro"] }, { mounted: false }])
+        expect(await forcedApplyErrors("mount", { ...settings, ...change }, made)).toContain(advice);
+      expect(await forcedApplyErrors("mount", undefined, made)).toContain(advice);
+      expect(await inspect()).toBe(before);
+      await must("umount /mnt/stacked");
+      await removed("mount", made);
+      await must("! grep /mnt/stacked /proc/mounts /etc/fstab");
     });
 
     test("keeps an existing mount and its data", async () => {

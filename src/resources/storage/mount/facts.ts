@@ -44,6 +44,11 @@ export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly live: LiveMount | undefined;
   /** Other file systems that are mounted on the same path, either on top of the configured one or instead of it. */
   readonly foreign: readonly LiveMount[];
+  /**
+   * The topmost of several file systems on the path, unless it is the only one that matches the source. It may cover the
+   * step's own mount, and umount(8) and remounts can only reach the topmost one.
+   */
+  readonly cover: LiveMount | undefined;
   /** The other paths on which the same device is mounted. */
   readonly elsewhere: readonly string[];
   readonly sourceMissing: boolean;
@@ -120,6 +125,8 @@ export const mountFacts = defineSystemQuery<MountFacts, MountQueryKey, Planned<M
     const own = fstabEntries(fstab!).filter((entry) => entry.path === path);
     const layers = mounts.filter((mount) => mount.path === real && mount.type !== "autofs");
     const liveIndex = layers.findLastIndex((mount) => matchesSource(mount, subject, sections));
+    const isOnlyMatchOnTop =
+      layers.findIndex((mount) => matchesSource(mount, subject, sections)) === layers.length - 1;
     const names = splitNonEmptyLines(sections.get(`names ${source}`));
     return {
       fstab: fstab!,
@@ -132,6 +139,7 @@ export const mountFacts = defineSystemQuery<MountFacts, MountQueryKey, Planned<M
       entries: own.length > 0 ? own : fstabEntries(fstab!).filter((entry) => resolve(entry.path) === real),
       live: layers[liveIndex],
       foreign: layers.slice(liveIndex + 1),
+      cover: layers.length > 1 && !isOnlyMatchOnTop ? layers.at(-1) : undefined,
       elsewhere: mounts
         .filter((mount) => mount.path !== real && names.includes(mount.source))
         .map((mount) => mount.path),

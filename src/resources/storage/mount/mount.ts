@@ -43,6 +43,7 @@ import {
   type DesiredAndCurrentMount,
   desiredMountState,
   entryValues,
+  findCoveredMountError,
   needsFreshMount,
   plannedEntry,
   removeMount,
@@ -206,7 +207,8 @@ function findPreconditionError(
     const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. To manage the existing mount, set "source" to its source. Otherwise, unmount it first.`;
     return errorAt("path", "mount-point-in-use", "Mount point is already in use", detail);
   }
-  return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;
+  const covered = prior && findCoveredMountError(request);
+  return covered ?? (mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined);
 }
 
 const mustBeMountable = (request: DesiredAndCurrentMount): boolean =>

@@ -2,9 +2,13 @@
 
 import {
   type ApplyRequest,
+  asRefusal,
   type DeleteRequest,
   type Desired,
+  type Diagnostic,
   definiteValue,
+  errorAt,
+  excerpt,
   type FstabEntry,
   findDifferingSettings,
   isRequiredAtBoot,
@@ -17,7 +21,7 @@ import {
 } from "../../framework/index.ts";
 import { findBootError, testMount, testOverlay } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
-import { writeFstab } from "./fstab.ts";
+import { type LiveMount, writeFstab } from "./fstab.ts";
 import {
   areSameOptions,
   effectiveOptions,
@@ -98,7 +102,7 @@ export function needsFreshMount(
  * broken entry never reaches fstab and breaks the next boot.
  */
 export function applyMount(request: DesiredAndCurrentMount): readonly Operation[] {
-  const { desired, facts, isIgnored } = request;
+  const { desired, facts } = request;
   const [old] = facts.entries;
   const entry = plannedEntry(request);
   const isStored =
@@ -106,9 +110,7 @@ export function applyMount(request: DesiredAndCurrentMount): readonly Operation[
     facts.entries.every(
       (one) => findDifferingSettings(mountSettings, entry, entryValues(one, desired)).length === 0,
     );
-  const keepsSource = entry.source === old?.source && entry.type === old.type;
-  const isExternalMount =
-    facts.foreign.length > 0 && keepsSource && (isIgnored("source") || isIgnored("type"));
+  const isExternalMount = isExternallyMounted(request, entry);
   const isVerified = isStored && findBootError(entry, facts) === undefined;
   return [
     ...(isVerified || desired.allow_replaceable_paths === true ? [] : [checkPaths(entry)]),
@@ -117,6 +119,29 @@ export function applyMount(request: DesiredAndCurrentMount): readonly Operation[
     ...(isStored ? [] : writeEntry(facts, entry)),
   ];
 }
+
+/** Returns whether another file system is mounted on the path, and `drift.ignore` says to leave it there. */
+function isExternallyMounted({ facts, isIgnored }: DesiredAndCurrentMount, entry: FstabEntry): boolean {
+  const [old] = facts.entries;
+  const keepsSource = entry.source === old?.source && entry.type === old.type;
+  return facts.foreign.length > 0 && keepsSource && (isIgnored("source") || isIgnored("type"));
+}
+
+/** Returns an error if an update would unmount or remount a file system that covers the step's own mount. */
+export function findCoveredMountError(request: DesiredAndCurrentMount): Diagnostic | undefined {
+  const { cover } = request.facts;
+  const entry = plannedEntry(request);
+  if (cover === undefined || isExternallyMounted(request, entry)) return undefined;
+  return liveOperations(request, entry).length === 0 ? undefined : coveredMountError(cover);
+}
+
+const coveredMountError = ({ source, type, path }: LiveMount): Diagnostic =>
+  errorAt(
+    "path",
+    "mount-point-in-use",
+    "Mount point is already in use",
+    `${excerpt(source)} (${excerpt(type)}) is mounted on top of another file system on ${path}. Conn3x does not unmount or remount it, because it may not belong to this step. Save any data that you need from it, run "umount ${path}" on the host, and try again.`,
+  );
 
 /**
  * Returns the operations that replace the mount point's fstab entries with `entry`, or remove them if it is undefined.
@@ -216,10 +241,12 @@ export function removeMount({
   facts,
   createdContainer: createdMount,
 }: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
+  const mustUnmount = createdMount || prior.on_remove === "delete";
+  if (mustUnmount && facts.cover !== undefined) return [asRefusal(coveredMountError(facts.cover))];
   // Unmount only the file system that this step manages. If a different one has since been mounted on the path, leave
   // it alone.
   const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
-  const unmounts = isOnTop && (createdMount || prior.on_remove === "delete");
+  const unmounts = isOnTop && mustUnmount;
   return [
     ...(unmounts ? [unmount({ path: normalizeSlashes(prior.path), options: prior.options })] : []),
     ...writeEntry(facts, undefined),
