@@ -4,10 +4,12 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
+import { parseModeChange } from "../../values/file-mode.ts";
 import { at } from "../../values/path.ts";
 import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
 import { describeInstance, diagnosticLocation, isEnforced } from "./planned-instance.ts";
+import { isReachedByRecursion } from "./purge-conflicts.ts";
 
 /** A mode that a step enforces on one path. */
 interface EnforcedMode {
@@ -22,7 +24,9 @@ export const findAclMaskConflicts = (claims: readonly PathRequirement[]): readon
     if (granter.grants === undefined || !isEnforced(granter.instance, "permissions")) return [];
     for (const other of claims) {
       if (other.host !== granter.host || !areNested(granter.path, other.path)) continue;
-      const masked = listEnforcedModes(other).find((enforced) => isMasked(granter, enforced));
+      const masked = [...listEnforcedModes(other), ...listRecursiveModes(other, granter, claims)].find(
+        (enforced) => isMasked(granter, enforced),
+      );
       if (masked !== undefined) return [maskedEntryError(granter, other, masked)];
     }
     return [];
@@ -31,7 +35,10 @@ export const findAclMaskConflicts = (claims: readonly PathRequirement[]): readon
 const areNested = (a: string, b: string): boolean =>
   (getDeliveredName(a, b) ?? getDeliveredName(b, a)) !== undefined;
 
-/** Returns the octal modes that a step enforces on its own path and on the entries that it copies. */
+/**
+ * Returns the modes that a step enforces on its own path and on the entries that it copies. A symbolic mode counts as the
+ * widest mode that it leaves unchanged.
+ */
 function listEnforcedModes({ instance, setting, path, fileType, entries }: PathRequirement): EnforcedMode[] {
   if (setting !== "path") return [];
   const own = isEnforced(instance, "mode") ? knownSetting(instance.planned, "mode") : undefined;
@@ -39,11 +46,30 @@ function listEnforcedModes({ instance, setting, path, fileType, entries }: PathR
   return [
     ...(entries === undefined ? [{ path, mode: own, fileType }] : []),
     ...copied.map(([name, entry]) => ({ ...entry, path: `${path}/${name}` })),
-  ].flatMap(({ path, mode, fileType }) =>
-    typeof mode === "string" && /^[0-7]+$/.test(mode)
-      ? [{ path, mode: Number.parseInt(mode, 8), isDirectory: fileType === "directory" }]
-      : [],
-  );
+  ].flatMap(({ path, mode, fileType }) => {
+    const isDirectory = fileType === "directory";
+    const change = typeof mode === "string" ? parseModeChange(mode) : undefined;
+    return change === undefined ? [] : [{ path, mode: change(0o777, isDirectory), isDirectory }];
+  });
+}
+
+/** Returns the mode that a directory's `recurse` option enforces on the path of an ACL entry or on its contents. */
+function listRecursiveModes(
+  directory: PathRequirement,
+  { path, host, grants }: PathRequirement,
+  claims: readonly PathRequirement[],
+): EnforcedMode[] {
+  const { instance } = directory;
+  const applied = knownSetting(instance.planned, "hands_on");
+  if (!Array.isArray(applied) || !applied.includes("mode") || !isEnforced(instance, "recurse")) return [];
+  const isFile = claims.some((one) => one.host === host && one.path === path && one.fileType === "file");
+  const hasContents = grants!.recurses && !isFile;
+  const isReached =
+    isReachedByRecursion(directory, path, "path") ||
+    (hasContents && isReachedByRecursion(directory, path, "contents"));
+  return isReached
+    ? listEnforcedModes(directory).map((own) => ({ ...own, path, isDirectory: hasContents }))
+    : [];
 }
 
 function isMasked(

@@ -70,7 +70,9 @@ function indexKeys(instance: PlannedInstance): {
   readonly lookupKeys: readonly string[];
 } {
   const claims = getPathClaims(instance);
-  const searches = traversesDirectory(instance) || claims.some(({ entries }) => entries !== undefined);
+  const searches =
+    traversesDirectory(instance) ||
+    claims.some(({ entries, grants }) => entries !== undefined || grants?.recurses);
   const hosts = [...new Set(claims.map(({ host }) => host))];
   const objects = [...getIdentities(instance), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
   const declared = getClaimIndexKeys(instance);

@@ -96,6 +96,35 @@ function getTraversedDirectories(claim: PathRequirement): readonly RecursivelyMa
   ];
 }
 
+/**
+ * Returns whether a directory's `recurse` option changes a path below it, or else the contents of that path. It returns
+ * false while the exceptions are unknown.
+ */
+export function isReachedByRecursion(
+  directory: PathRequirement,
+  path: string,
+  part: "path" | "contents",
+): boolean {
+  const [recurse, managed, keep] = ["recurse", "managed", "keep"].map((name) =>
+    knownSetting(directory.instance.planned, name),
+  );
+  if (recurse !== true || managed === undefined || keep === undefined || !isBelow(path, directory.path))
+    return false;
+  const { written } = directory;
+  // The name `*` stands for any entry, because only a wildcard in `keep` matches it.
+  const target = `${toTraversalPath(path, directory)}${part === "contents" ? "/*" : ""}`;
+  const isManaged = toStrings(managed).some((one) => {
+    const root = removeExtraSlashes(one.replace(/\/\*\*$/, ""));
+    return root === target || (/\/(?:\*\*)?$/.test(one) && isBelow(root, written) && isBelow(target, root));
+  });
+  const isKept = toStrings(keep).some((one) =>
+    pathAndParents(target, written).some(
+      compileFnmatch(removeExtraSlashes(one.startsWith("/") ? one : `${written}/${one}`)),
+    ),
+  );
+  return !isManaged && !isKept;
+}
+
 const toStrings = (list: unknown): readonly string[] => (Array.isArray(list) ? list.map(String) : []);
 
 /**

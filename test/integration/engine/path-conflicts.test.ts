@@ -51,3 +51,31 @@ test.each([
     expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Conflicting path types"] : []);
   }
 });
+
+const recursive = 'path = "/srv/v"; mode = "0755"; recurse = true';
+
+test.each([
+  ["directory", recursive, "/srv/v/sub", true, true],
+  ["directory", recursive, "/srv/v", true, true],
+  ["directory", recursive, "/srv", true, true],
+  ["directory", recursive, "/srv/v/sub", false, false],
+  ["directory", recursive, "/srv/other", true, false],
+  ["directory", `${recursive}; keep = ["sub"]`, "/srv/v/sub", true, false],
+  ["directory", `${recursive}; keep = ["sub/one"]`, "/srv/v/sub", true, true],
+  ["directory", 'path = "/srv/v"; mode = "0775"; recurse = true', "/srv/v/sub", true, false],
+  ["directory", 'path = "/srv/v"; owner = "root"; recurse = true', "/srv/v/sub", true, false],
+  ["directory", 'path = "/srv/v"; mode = "0755"', "/srv/v/sub", true, false],
+  ["permissions", 'path = "/srv/v/f"; mode = "0644"', "/srv/v", true, true],
+  ["permissions", 'path = "/srv/v/f"; mode = "0644"', "/srv/v", false, false],
+  ["permissions", 'path = "/srv/v/f"; mode = "go-w"', "/srv/v", true, true],
+  ["permissions", 'path = "/srv/v/f"; mode = "go-w"', "/srv/v/f", false, true],
+  ["permissions", 'path = "/srv/v/f"; mode = "o-w"', "/srv/v", true, false],
+])(
+  "checks whether %s with %j masks an ACL on %s (recursive: %s)",
+  async (kind, settings, path, recurse, isConflict) => {
+    const mode = `step "a" {\n ${kind} {\n ${settings.replaceAll(";", "\n")}\n }\n}\n`;
+    const acl = `step "b" {\n acl {\n path = "${path}"\n entry = "user:nobody"\n permissions = "rwX"\n recurse = ${recurse}\n }\n}\n`;
+    for (const steps of [mode + acl, acl + mode])
+      expect(await listPlanErrors(steps)).toEqual(isConflict ? ["Conflicting path attributes"] : []);
+  },
+);
