@@ -87,7 +87,43 @@ describeLab("diagnostic codes of OpenSSH", () => {
   triggers("ssh_config_option", "ssh-option-ineffective", {
     setUp: "printf 'Port 2222\\nHost example.com\\n  User a\\n' >/srv/ssh_config",
     settings: `${block}; name = "Port"; value = "22"`,
-    detail: "sets Port for all hosts before this block",
+    detail: "/srv/ssh_config sets Port to another value before this block",
+  });
+  const site = "/etc/ssh/ssh_config.d/10-site.conf";
+  const noAgent = 'host = "*"; name = "ForwardAgent"; value = "no"';
+  triggers("ssh_config_option", "ssh-option-ineffective", {
+    when: "an included file overrides an unchanged step",
+    setUp: "cp /etc/ssh/ssh_config /srv/ssh_config.saved",
+    earlier: noAgent,
+    drift: `echo 'ForwardAgent yes' >${site}; ssh -G any | grep -x 'forwardagent yes'`,
+    settings: noAgent,
+    detail: `${site} sets ForwardAgent`,
+    cleanUp: `rm ${site}; mv /srv/ssh_config.saved /etc/ssh/ssh_config`,
+  });
+  const dropIn = `path = "/etc/ssh/ssh_config.d/50-own.conf"; ${noAgent}`;
+  triggers("ssh_config_option", "ssh-option-ineffective", {
+    when: "an earlier drop-in file overrides it",
+    earlier: dropIn,
+    drift: `echo 'ForwardAgent yes' >${site}; ssh -G any | grep -x 'forwardagent yes'`,
+    settings: dropIn,
+    detail: `${site} sets ForwardAgent`,
+    cleanUp: `rm ${site} /etc/ssh/ssh_config.d/50-own.conf`,
+  });
+  const oldPort = 'path = "/srv/ordered_config"; host = "old"; name = "Port"; value = "2202"';
+  triggers("ssh_config_option", "ssh-option-ineffective", {
+    when: "an earlier block overrides an unchanged step",
+    setUp: "printf 'Host *\\nPort 2200\\nHost old\\nUser a\\n' >/srv/ordered_config",
+    earlier: oldPort,
+    settings: oldPort,
+    detail: "/srv/ordered_config sets Port",
+  });
+  triggers("ssh_config_option", "ssh-option-ineffective", {
+    when: "a nested include in a user's file overrides a new step",
+    setUp: `mkdir -p ~plain/.ssh; cd ~plain/.ssh; echo 'Include one' >config; echo 'ForwardAgent yes' >two
+printf 'Host other\\nForwardAgent yes\\nHost *\\nInclude ~/.ssh/tw?\\n' >one; chown -R plain .`,
+    settings: `user = "plain"; ${noAgent}`,
+    detail: "/.ssh/two sets ForwardAgent",
+    cleanUp: "cd ~plain/.ssh; rm config one two",
   });
 
   const attempts = (value: string) => `name = "attempts"; settings = { MaxAuthTries = "${value}" }`;

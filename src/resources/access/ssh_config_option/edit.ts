@@ -40,22 +40,12 @@ export const findOptionValues = (lines: readonly TextLine[], host: string, name:
     .filter((line) => setsOption(line, name))
     .map(({ text }) => parseOption(text)!.value);
 
-/**
- * Matches the keywords whose values accumulate when they are repeated. For all other keywords, ssh uses the first
- * value.
- */
-const repeatableKeywords = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
-
-/**
- * Checks whether an option in a `Host` block has no effect because an earlier line already sets it for all hosts. ssh
- * uses the first value that it finds.
- */
-export function isOverridden(lines: readonly TextLine[], host: string, name: string): boolean {
-  const first = splitBlocks(lines).find(
-    (block) =>
-      [host, "", "*"].some((one) => one === block.host) && block.lines.some((line) => setsOption(line, name)),
+/** Returns the lines above the first one that sets an option in a block whose `Host` patterns are exactly `host`. */
+export function listLinesBefore(lines: readonly TextLine[], host: string, name: string): readonly TextLine[] {
+  const own = flattenBlocks(splitBlocks(lines).filter((block) => block.host === host)).find((line) =>
+    setsOption(line, name),
   );
-  return first !== undefined && first.host !== host && !repeatableKeywords.test(name);
+  return own === undefined ? [] : lines.slice(0, lines.indexOf(own));
 }
 
 /**

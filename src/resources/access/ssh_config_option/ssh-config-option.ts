@@ -18,8 +18,11 @@ import {
   defineStep,
   definiteValue,
   errorAt,
+  excerpt,
   type FactQuery,
   hasUnknown,
+  isPlanRead,
+  lines as joinScripts,
   type Planned,
   persistentErrorAt,
   refuseUnreadableFile,
@@ -46,12 +49,15 @@ import {
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
-import { findOptionValues, isOverridden, setOption } from "./edit.ts";
+import { findOptionValues, setOption } from "./edit.ts";
+import { buildIncludesScript, findOverridingFile, type OptionInFile } from "./overrides.ts";
 import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
 export interface SshConfigOptionFacts extends OpensshFileFacts {
   /** The error with which the host's `ssh` rejected the desired option, if any. */
   readonly configError?: string | undefined;
+  /** The relevant lines of the other files that ssh reads before the option. */
+  readonly includes?: string;
 }
 
 const locate = createLocator("config", systemFile);
@@ -68,6 +74,14 @@ const editLines = (
   option: PlannedSshConfigOption,
   values = listDeclaredValues(option),
 ) => setOption(lines, option.host, option.name, values);
+
+const placeOption = (option: PlannedSshConfigOption, facts: OpensshFileFacts): OptionInFile => ({
+  path: facts.path ?? locate(option),
+  lines: editLines(facts.lines, option),
+  host: option.host,
+  name: option.name,
+  value: listDeclaredValues(option)[0] ?? "",
+});
 
 const formatId = (option: PlannedSshConfigOption): string =>
   `${locate(option)}:${option.host}:${option.name.toLowerCase()}`;
@@ -114,22 +128,28 @@ export const sshConfigOptionKind = defineStep({
   read: {
     query,
     followUp: {
-      buildProbe({ settings, facts: { lines }, purpose }) {
+      buildProbe({ settings, facts, purpose }) {
         const options = listDeclaredValues(settings).map((value) => `${settings.name} ${value}`);
-        if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
-          return undefined;
+        if (options.length === 0) return undefined;
+        const isChanging = purpose !== "refresh" && editLines(facts.lines, settings) !== facts.lines;
         // Put the options in a `Host` block that does not match `localhost`, so that ssh validates them without
         // applying them.
         const checkScript = buildConfigCheckScript(
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,
         );
-        return { type: "script", script: checkScript, hidesResponse: true };
+        const includesScript =
+          (purpose === "refresh" || isPlanRead(purpose)) && buildIncludesScript(placeOption(settings, facts));
+        const scripts = [...(isChanging ? [checkScript] : []), ...(includesScript ? [includesScript] : [])];
+        return scripts.length === 0
+          ? undefined
+          : { type: "script", script: joinScripts(scripts), hidesResponse: true };
       },
-      parse: ({ response, facts }) => ({
-        ...facts,
-        configError: parseConfigErrors(response.stdout.toString("utf8")),
-      }),
+      parse({ response, facts }) {
+        const output = response.stdout.toString("utf8");
+        const [check = ""] = output.split(/^c3x-include$/m, 1);
+        return { ...facts, configError: parseConfigErrors(check), includes: output.slice(check.length) };
+      },
     },
     exists: ({ settings, facts }) =>
       settings.state === "absent" || listActualValues(facts.lines, settings).length > 0,
@@ -142,6 +162,7 @@ export const sshConfigOptionKind = defineStep({
         return {};
       return settings.state === "absent" ? { state: "present" } : { value };
     },
+    warnings: ({ settings, facts }) => warnOfOverride(settings, facts),
     onFailure: ({ settings, failure, phase }) =>
       phase === "apply" && isExternalEntry(settings.state, settings.value)
         ? []
@@ -192,11 +213,13 @@ function checkPlan({
   facts,
 }: CheckRequest<SshConfigOptionSettings, SshConfigOptionFacts>): readonly Diagnostic[] {
   if (listDeclaredValues(planned).length === 0) return [];
-  const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh uses the first value that it finds. Move that line to a "Host *" block at the end of the file.`;
-  return [
-    ...reportRejectedOption(facts),
-    ...(isOverridden(editLines(facts.lines, planned), planned.host, planned.name)
-      ? [warningAt("name", "ssh-option-ineffective", "SSH option has no effect", detail)]
-      : []),
-  ];
+  return [...reportRejectedOption(facts), ...warnOfOverride(planned, facts)];
+}
+
+function warnOfOverride(option: PlannedSshConfigOption, facts: SshConfigOptionFacts): readonly Diagnostic[] {
+  if (listDeclaredValues(option).length === 0) return [];
+  const path = findOverridingFile(placeOption(option, facts), facts.includes);
+  if (path === undefined) return [];
+  const detail = `${excerpt(path)} sets ${option.name} to another value before this block, and ssh uses the first value that it finds. Remove that line, or move it to a block that ssh reads later.`;
+  return [warningAt("name", "ssh-option-ineffective", "SSH option has no effect", detail)];
 }

@@ -5,7 +5,8 @@ import { expect, test } from "vitest";
 import { joinLines, splitLines, type TextLine } from "../../../framework/text/lines.ts";
 import { editKeys } from "../../authorized_key/edit.ts";
 import { parseHostKeys, setHostKeys } from "../../known_host/edit.ts";
-import { isOverridden, setOption } from "../../ssh_config_option/edit.ts";
+import { setOption } from "../../ssh_config_option/edit.ts";
+import { findOverridingFile } from "../../ssh_config_option/overrides.ts";
 import { validatePublicKeys } from "./public-key.ts";
 
 const expandKeys = (text: string) =>
@@ -124,6 +125,12 @@ test.each([
   ["User y\nHost git\nUser x", true],
   ["Host *\nUser y\nHost git\nUser x", true],
   ["Host git\nUser x\nHost *\nUser y", false],
+  ["Host g* web\nUser y\nHost git\nUser x", true],
+  ["Match all\nUser y\nHost git\nUser x", true],
+  ["Host * !git\nUser y\nHost git\nUser x", false],
+  ["Host *\nUser x\nHost git\nUser x", false],
 ])("ssh_config: detects whether the option in %j is overridden (%s)", (text, expected) =>
-  expect(isOverridden(toLines(text), "git", "User")).toBe(expected),
+  expect(
+    findOverridingFile({ path: "/a", lines: toLines(text), host: "git", name: "User", value: "x" }) === "/a",
+  ).toBe(expected),
 );
