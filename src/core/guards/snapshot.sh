@@ -4,6 +4,8 @@
 # names. The functions run in subshells, because they change the working directory.
 # shellcheck disable=SC2154 # safe-walk.sh sets the variables.
 
+# c3x_report_unsafe PATH
+# Prints the reason why PATH is unsafe, and fails.
 c3x_report_unsafe() { printf '%s %s\n' "$1" "$c3x_reason" >&2; return 1; }
 
 # c3x_save_entry BACKUP PATH [FOLLOW]
@@ -38,9 +40,12 @@ c3x_restore_entry() (
   c3x_rename ./entry "../$c3x_name"
 )
 
-# c3x_save_target BACKUP PATH, c3x_restore_target BACKUP PATH
-# Save and restore the target of PATH if it is a trusted link.
+# c3x_save_target BACKUP PATH
+# Saves the target of PATH if it is a trusted link.
 c3x_save_target() { c3x_save_entry "$1" "$2" y; }
+
+# c3x_restore_target BACKUP PATH
+# Restores the target of PATH if it is a trusted link.
 c3x_restore_target() { c3x_restore_entry "$1" "$2" y; }
 
 # c3x_save_directory BACKUP PATH
