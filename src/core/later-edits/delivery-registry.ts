@@ -9,6 +9,8 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 interface HostDeliveries {
   /** The paths of the edited files that the run may deliver again. Their current content is then irrelevant. */
   readonly pending: Set<string>;
+  /** The paths of the files from which the plan removes edits by delivering them again. */
+  readonly restoring: Set<string>;
   /** The paths of the files from which the run has removed edits by delivering them again. */
   readonly restored: Set<string>;
   /** The facts of the steps whose metadata a delivering step has set for them, from before that change. */
@@ -48,7 +50,12 @@ export class DeliveryRegistry {
   /** Returns the deliveries on a host, for reading or for recording. */
   on(session: Session): HostDeliveries {
     const host = getHostIdentity(session);
-    const found = this.#hosts.get(host) ?? { pending: new Set(), restored: new Set(), original: new Map() };
+    const found = this.#hosts.get(host) ?? {
+      pending: new Set(),
+      restoring: new Set(),
+      restored: new Set(),
+      original: new Map(),
+    };
     this.#hosts.set(host, found);
     return found;
   }

@@ -2,10 +2,11 @@
 import type { Kind } from "../../resources/framework/kind.ts";
 import { findOutdatedFiles } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
-import type { Value } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { PrivateData } from "../stored/private-data.ts";
@@ -19,13 +20,9 @@ export function getPlanSchema(
   { schema }: Kind,
   prior: Value,
   config: Value,
-  { editedFiles }: PrivateData,
+  data: PrivateData,
 ): ResourceSchema {
-  if (editedFiles === undefined) return schema;
-  const records = findOutdatedFiles(getLaterEdits(prior), getLaterEdits(config)).flatMap(
-    (path) => editedFiles.get(path) ?? [],
-  );
-  if (records.every(({ delivered, edited }) => delivered === edited)) return schema;
+  if (listFilesToRestore(prior, config, data).length === 0) return schema;
   const { attributes } = schema;
   return {
     ...schema,
@@ -33,16 +30,42 @@ export function getPlanSchema(
   };
 }
 
+/** Returns the paths of the files that a step must deliver again to undo an edit. */
+function listFilesToRestore(prior: Value, after: Value, { editedFiles }: PrivateData): readonly string[] {
+  if (editedFiles === undefined) return [];
+  return findOutdatedFiles(getLaterEdits(prior), getLaterEdits(after)).filter((path) => {
+    const record = editedFiles.get(path);
+    return record !== undefined && record.delivered !== record.edited;
+  });
+}
+
+/**
+ * Registers the files that a planned step restores. The editing steps are planned afterwards. Their removal then changes
+ * the host, even if they would otherwise leave their edit in place.
+ */
+export function recordPlannedRestores(
+  context: ProviderContext,
+  prior: Value,
+  planned: Value,
+  data: PrivateData,
+): void {
+  if (data.editedFiles === undefined || isNull(planned) || wasSkipped(getFields(planned))) return;
+  const session = findSession(context, getSshBlock(planned));
+  if (session === undefined) return;
+  for (const path of listFilesToRestore(prior, planned, data))
+    context.deliveries.on(session).restoring.add(path);
+}
+
 /**
  * Checks whether a step edits a file that this run will deliver again, or has delivered again without the step's edit.
  *
- * @param phase `pending` during the plan, and `restored` during the apply
+ * @param phase `pending` or `restoring` during the plan, and `restored` during the apply
  */
 export function editsDeliveredFile(
   context: ProviderContext,
   kind: Kind,
   object: Value,
-  phase: "pending" | "restored",
+  phase: "pending" | "restoring" | "restored",
 ): boolean {
   if (context.deliveries.isEmpty || !getPathOccupant(kind.schema)?.amends) return false;
   const path = getFields(object)?.get("path")?.data;

@@ -26,7 +26,7 @@ import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { planInheritedDirectories, recordPlannedProvenance } from "../claims/provenance.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
-import { editsDeliveredFile, getPlanSchema } from "../later-edits/plan-edits.ts";
+import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
@@ -59,6 +59,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned, data);
     recordPlannedProvenance(context, kind, request, planned, data);
+    recordPlannedRestores(context, request.prior, planned, data);
+    // The step that delivers the file undoes this edit, whatever the removal of this step does.
+    const isUndone = editsDeliveredFile(context, kind, request.prior, "restoring");
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
     const [checkResult, removalResult] = await Promise.all([
       checkPlan(concealed, kind, {
@@ -95,9 +98,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(besides.length === 0 ? {} : { besides }),
         ...(checkResult.needsNoOperation && { needsNoOperation: true }),
         ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
-        ...(removalResult?.needsNoOperation && { removesNothing: true }),
+        ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
-        ...getKeepDecision(kind, request, data, decision),
+        ...(isUndone ? {} : getKeepDecision(kind, request, data, decision)),
       },
       diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
       requiresReplace: decision.requiresReplace,

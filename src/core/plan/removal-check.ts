@@ -15,6 +15,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
+import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { withRemovableMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -49,7 +50,9 @@ export async function checkRemoval(
     return emptyCheckResult;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
-  if (getKeepReason(kind, stored, data) !== undefined) return emptyCheckResult;
+  const keeps = getKeepReason(kind, stored, data);
+  if (keeps === "no_object") return emptyCheckResult;
+  if (keeps !== undefined && !editsDeliveredFile(context, kind, prior, "restoring")) return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
   const unread = { ...emptyCheckResult, needsNoOperation: stored.state === "absent" && !kind.program };
   try {

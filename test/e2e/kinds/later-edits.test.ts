@@ -104,4 +104,40 @@ handler "copy" {\ncommand {\nrun = "cat /srv/port.conf >>/srv/port.log"\n}\n}`,
     }
     expect(await lab.hosts[0]!.must("cat /srv/port.log")).toBe("port=81\nport=82\n");
   });
+
+  for (const [name, kind, settings, edited, tags] of [
+    ["new line", "line", 'line = "debug=VALUE"', "a=1\ndebug=VALUE\n", []],
+    ["replaced line", "line", 'regexp = "^a="\nline = "a=VALUE"', "a=VALUE\n", ["exhaustive"]],
+    ["kept key", "ini", 'key = "a"\nvalue = "VALUE"\non_remove = "keep"', "a=VALUE\n", ["exhaustive"]],
+    ["replacement", "replace", 'regexp = "a=1"\nreplacement = "a=VALUE"', "a=VALUE\n", ["exhaustive"]],
+  ] as const)
+    test(`plans and notifies the removal of a ${name}`, { tags: [...tags], timeout: 240_000 }, async () => {
+      const [host, path] = [lab.hosts[0]!, `/srv/${name.replace(" ", "-")}.conf`];
+      const { directory, run } = createCircuitFixture(
+        lab,
+        `step "config" {\nfile {\npath = "${path}"\ncontent = "a=1\\n"\n}\n}\n# EDIT
+handler "copy" {\ncommand {\nrun = "cat ${path} >>${path}.log"\n}\n}`,
+      );
+      const circuit = join(directory, "main.circuit.hcl");
+      const template = readFileSync(circuit, "utf8");
+      const render = (value: string, when = true) =>
+        `step "edit" {\nwhen = ${when}\n${kind} {\npath = "${path}"\n${settings.replace("VALUE", value)}\n}\nnotify = [handler.copy]\n}`;
+      const apply = async (step: string, expected: string) => {
+        writeFileSync(circuit, template.replace("# EDIT", step));
+        const output = await run("apply -auto-approve");
+        expect(await host.must(`cat ${path}.log 2>&1; rm -f ${path}.log`), output).toBe(expected);
+        return output;
+      };
+      const withValue = (value: string) => edited.replace("VALUE", value);
+      for (const removed of ["", render("2", false)]) {
+        await apply(render("2"), withValue("2"));
+        const output = await apply(removed, "a=1\n");
+        expect(output).not.toContain("left on the host");
+        if (kind !== "replace") expect(output).toMatch(/- ?(debug|a)=2/);
+        await host.must(`test "$(cat ${path})" = a=1`);
+      }
+      await apply(render("2"), withValue("2"));
+      await apply(render("3"), withValue("3"));
+      await run("plan -detailed-exitcode");
+    });
 });
