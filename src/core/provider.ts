@@ -246,6 +246,8 @@ export interface ApplyResponse {
   readonly idle?: true;
   /** Whether a create or update found its object up to date, and performed no operation. Defaults to false. */
   readonly wasUpToDate?: true;
+  /** Whether a failed create may have brought an existing object up to date, although it returns no object. */
+  readonly mayBeComplete?: true;
 }
 
 /**

@@ -37,7 +37,7 @@ export interface EmbeddedFixture {
    * Simulates a killed apply. The first instance that matches `address` changes the host, but the engine never receives
    * the result.
    */
-  killAfter(circuit: string, address: RegExp): Promise<void>;
+  killAfter(circuit: string, address: RegExp, more?: FixtureRunOptions): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -121,7 +121,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
         more.between?.();
         return { ...(await run.apply()), plan };
       }),
-    async killAfter(circuit, address) {
+    async killAfter(circuit, address, more = {}) {
       // Step batches are disabled, so that the run can be suspended after any instance.
       const { stepBatches: _, ...provider } = createProvider({ sessions: createSessionPool() });
       await new Promise<void>((resolve, reject) => {
@@ -135,7 +135,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
             return new Promise(() => undefined);
           },
         };
-        start(circuit, {}, suspendingProvider)
+        start(circuit, more, suspendingProvider)
           .then((run) => run.apply())
           .then(() => reject(new Error("The apply finished without reaching a matching instance.")), reject);
       });

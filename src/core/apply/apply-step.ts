@@ -46,6 +46,7 @@ import {
   getIgnoredSettings,
   getStoredSettings,
   isCreate,
+  mayHaveConverged,
   readAfterApply,
   readBeforeApply,
   type StepApplyContext,
@@ -228,7 +229,9 @@ export async function buildStepFailure(
   if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
     return partialUpdateResponse(kind, request, failure);
   const data = buildPrivateData(work, before);
-  return data.existedBefore === false && (mayStillBeRunning(error) || (await mayExistOnHost(work)))
+  if (data.existedBefore !== false)
+    return (await mayHaveConverged(work, error)) ? { ...failure, mayBeComplete: true } : failure;
+  return mayStillBeRunning(error) || (await mayExistOnHost(work))
     ? partialCreateResponse(
         context,
         kind,

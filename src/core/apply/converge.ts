@@ -10,7 +10,7 @@ import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { hideValues, showValues } from "../../values/schema/schema.ts";
+import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
@@ -23,6 +23,7 @@ import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
+import { mayStillBeRunning } from "./partial-failure.ts";
 import type { OperationRunState } from "./perform-operations.ts";
 import { beginWriting } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
@@ -114,6 +115,21 @@ export const readAfterApply = (
   { context, session, kind }: StepApplyContext,
   desired: PlainObject,
 ): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify");
+
+/**
+ * Checks whether a failed step may have performed all its operations, so that the next plan would find nothing to do.
+ * A plan makes no such forecast for a command or a plug-in program.
+ */
+export async function mayHaveConverged(work: StepApplyContext, error: unknown): Promise<boolean> {
+  if (work.kind.program !== undefined || !isObservable(work.kind.schema)) return false;
+  if (mayStillBeRunning(error)) return true;
+  const found = await readAfterApply(work, work.desired).catch(() => undefined);
+  if (found === undefined) return true;
+  return decideOperations(work, found).then(
+    ({ operations }) => operations.length === 0,
+    () => false,
+  );
+}
 
 /**
  * Computes the operations that bring the object from its observed state to the desired state. Also returns the desired

@@ -140,8 +140,10 @@ export function handleApplyResponse(
   const hasFailed = hasErrors(problems);
   const hasObject = !isNull(response.state) && isWhollyKnown(response.state);
   if (hasObject) storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
-  else if (!updates) context.store.settle(resource, key);
-  else if (isNull(response.state)) context.store.remove(resource, key);
+  else if (!updates) {
+    // The journal entry is the only record that a create has changed the host, and that its handlers must still run.
+    if (!response.mayBeComplete && !instance.resumesCreate) context.store.settle(resource, key);
+  } else if (isNull(response.state)) context.store.remove(resource, key);
   if (deposedKey !== undefined && !hasObject) restoreDeposed(context, instance, deposedKey);
   if (hasFailed) {
     emitEnd("apply_errored");
@@ -202,6 +204,7 @@ async function applyWithRetries(
 ): Promise<ApplyResponse> {
   const { provider, signal, store } = context;
   let request = first;
+  let mayBeComplete: true | undefined;
   for (let attempt = 1; ; attempt++) {
     const { type, prior, config, onBegin } = request;
     let { plannedPrivate } = request;
@@ -209,7 +212,9 @@ async function applyWithRetries(
       plannedPrivate = seen;
       onBegin?.(seen);
     };
-    const response = await provider.applyResource(onBegin ? { ...request, onBegin: trackPrivate } : request);
+    const latest = await provider.applyResource(onBegin ? { ...request, onBegin: trackPrivate } : request);
+    mayBeComplete ??= latest.mayBeComplete;
+    const response = { ...latest, ...(mayBeComplete && { mayBeComplete }) };
     if (!hasErrors(response.diagnostics) || attempt >= count) return response;
     await delay(interval, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted || store.problem !== undefined) return response;

@@ -29,9 +29,10 @@ export async function skipUntriggeredHandler(
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
   if (subject.role !== "handler" || !(isReplaced || decision.isIdle)) return undefined;
   const { object, private: priorPrivate } = existing!;
-  const prior = hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
-    ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)
-    : object;
+  const prior =
+    !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
+      ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)
+      : object;
   const { planned, requiresReplace, ...response } = await provider.planResource({
     type: type.name,
     prior,
@@ -55,10 +56,11 @@ export async function skipUntriggeredHandler(
  */
 export function recordIdleRevisions(
   { idleRevisions }: Pick<ApplyContext, "idleRevisions">,
-  { decision, existing, subject }: PlannedInstance,
+  instance: PlannedInstance,
   { state, wasUpToDate }: ApplyResponse,
 ): void {
-  if (subject.role === "handler" || !decision.isIdle || !isQuiet(decision)) return;
+  const { decision, existing, subject } = instance;
+  if (subject.role === "handler" || !decision.isIdle || !isQuiet(instance)) return;
   if (decision.needsNoOperation && !wasUpToDate) return;
   for (const object of [existing?.object, state]) idleRevisions.add(object && getRevision(object)?.data);
 }

@@ -1,12 +1,13 @@
 /** @module Marks the planned changes that do nothing on their host, and reports those that cannot succeed (rule P6). */
 import { confirmForecasts, keepObject, type ObjectRetentionReason } from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { unpack } from "../../values/packed-value.ts";
 import { isUnknown, nullValue } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
-import { getRevision, hasOnlyIdleTriggerChanges, isQuiet } from "./idle-revisions.ts";
+import { getRevision, hasOnlyIdleTriggerChanges, hasRunFor, isQuiet } from "./idle-revisions.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
 import { objectName, type PlannedInstance } from "./planned-instance.ts";
 
@@ -15,10 +16,12 @@ import { objectName, type PlannedInstance } from "./planned-instance.ts";
  *
  * @param instances the deletions, followed by the other instances in dependency order
  * @param shared the objects that stay on their host because another instance manages them
+ * @param getSuccessor returns the address of the instance that takes over the old object of an instance
  */
 export function applyForecasts(
   instances: readonly PlannedInstance[],
   shared: ReadonlyMap<string, ObjectRetentionReason>,
+  getSuccessor: (instance: PlannedInstance) => string | undefined,
   problems: DiagnosticCollector,
 ): (instance: PlannedInstance) => PlannedInstance {
   const changing = instances.filter(({ decision }) => decision.action !== "none");
@@ -30,8 +33,34 @@ export function applyForecasts(
   }
   const steps = [...idle].map(({ instance }) => instance);
   const marked = new Set([...steps, ...findIdleHandlers(changing, steps)]);
-  return (instance) =>
-    marked.has(instance) ? { ...instance, decision: { ...instance.decision, isIdle: true } } : instance;
+  const pending = new Set(findPendingHandlers(changing, steps, getSuccessor));
+  return (instance) => {
+    if (pending.has(instance)) return { ...instance, hasPendingNotification: true };
+    return marked.has(instance)
+      ? { ...instance, decision: { ...instance.decision, isIdle: true } }
+      : instance;
+  };
+}
+
+/** Returns the handlers that have missed a change to the object of an idle step, possibly under the step's old name. */
+function findPendingHandlers(
+  changing: readonly PlannedInstance[],
+  idleSteps: readonly PlannedInstance[],
+  getSuccessor: (instance: PlannedInstance) => string | undefined,
+): readonly PlannedInstance[] {
+  if (idleSteps.length === 0) return [];
+  const idle = indexByResource(idleSteps);
+  const steps = changing.filter(({ subject }) => subject.role === "step");
+  const predecessors = groupBy(steps, getSuccessor);
+  const withPredecessors = (step: PlannedInstance) => [
+    step,
+    ...(predecessors.get(step.subject.address) ?? []),
+  ];
+  return changing.filter(
+    (handler) =>
+      handler.subject.role === "handler" &&
+      !hasRunFor(handler, findReferencedInstances(handler, idle).flatMap(withPredecessors)),
+  );
 }
 
 function toSequencedChange(instance: PlannedInstance, shared: ReadonlyMap<string, ObjectRetentionReason>) {
@@ -60,7 +89,7 @@ function findIdleHandlers(
   changing: readonly PlannedInstance[],
   idleSteps: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
-  const quiet = new Set(idleSteps.filter(({ decision }) => isQuiet(decision)));
+  const quiet = new Set(idleSteps.filter(isQuiet));
   const revisions = new Set([...quiet].map(({ existing }) => existing && getRevision(existing.object)?.data));
   const notifying = indexByResource(
     changing.filter((one) => {

@@ -2,12 +2,14 @@
  * @module Recognises changes of a handler's triggers that do not stem from a change on a host (rule C15). A step gets a
  * new revision when it is created or replaced, and loses it when it is removed, even if it performs no operation.
  */
+import { decodePrivate } from "../../core/index.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
-import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isElements, isEntries } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
+import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** Returns the `revision` attribute of an object, or undefined if the object is null or has no such attribute. */
 export const getRevision = (object: Value): Value | undefined => getFields(object)?.get("revision");
@@ -16,8 +18,36 @@ export const getRevision = (object: Value): Value | undefined => getFields(objec
  * Checks whether a change without operations also leaves its handlers alone. They must still run if the configuration
  * adopts drift or the step has moved to another address (rule C5).
  */
-export const isQuiet = ({ drift, edits }: Decision): boolean =>
-  drift.length === 0 && !edits.some(({ path }) => getRootName(path) === "ssh");
+export function isQuiet(step: PlannedInstance): boolean {
+  const { action, drift, edits, removesNothing } = step.decision;
+  // An interrupted run may have removed the object, which only a refresh would have recorded as drift.
+  if (removesNothing && !wasRefreshed(step.existing!)) return false;
+  if (action !== "update" && hasUnrevisedChange(step)) return false;
+  return drift.length === 0 && !edits.some(({ path }) => getRootName(path) === "ssh");
+}
+
+const wasRefreshed = ({ unread, object }: RefreshedInstance): boolean =>
+  !unread && parseDriftPolicy(getFields(object)!).mode !== "disabled";
+
+/** Checks whether an object may have changed since it got its revision, through drift or an unfinished apply. */
+function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstance): boolean {
+  if (existing === undefined) return false;
+  const data = decodePrivate(type.schema, existing.private);
+  return unsettled || existing.stored.tainted || data.unsettled === true || data.applied.size > 0;
+}
+
+/**
+ * Checks whether a handler has already run for the current state of some steps' objects.
+ *
+ * @param steps the instances that have managed the objects until now
+ */
+export function hasRunFor({ existing }: PlannedInstance, steps: readonly PlannedInstance[]): boolean {
+  const seen = new Set(existing && listRevisions(getFields(existing.object)!.get("triggers")!));
+  return steps.every((step) => {
+    const revision = step.existing && getRevision(step.existing.object)?.data;
+    return !hasUnrevisedChange(step) && (typeof revision !== "string" || seen.has(revision));
+  });
+}
 
 function listRevisions({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];

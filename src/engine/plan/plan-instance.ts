@@ -153,6 +153,7 @@ function toPlannedInstance(
     existing,
     priorPrivate: priorPrivateData(existing, interruptedCreate),
     unsettled,
+    ...(interruptedCreate && !isNull(interruptedCreate.object) && { resumesCreate: true }),
     self,
     config: unchanged ?? pack(config),
     planned,
@@ -312,7 +313,7 @@ async function requestPlans(
  */
 function buildDecision(
   { first, final }: ProviderPlanResponses,
-  { loaded, refreshed, replacing }: InstanceToPlan,
+  { loaded, refreshed, replacing, interruptedCreate }: InstanceToPlan,
   existing: RefreshedInstance | undefined,
   dependencies: readonly DependencyChange[],
 ): Decision {
@@ -322,10 +323,12 @@ function buildDecision(
     ...chooseAction(first, existing, refreshed, forced),
   };
   const { action } = decision;
+  // An interrupted create may have performed the operations already, and its handlers have not run since.
+  const needsNoOperation = final.decision.needsNoOperation && interruptedCreate === undefined;
   return {
     ...decision,
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
-    ...(final.decision.needsNoOperation && { needsNoOperation: true }),
+    ...(needsNoOperation && { needsNoOperation }),
     ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),
     ...(dependencies.length === 0 || action === "none" ? {} : { dependencies }),
   };

@@ -96,7 +96,9 @@ export function assemblePlan(
     const decision = withKeptParts(instance.decision, getKeptParts(instance));
     return decision === instance.decision ? instance : { ...instance, decision };
   });
-  const markIdle = applyForecasts([...deletions, ...adjusted], shared, problems);
+  const getSuccessor = (instance: PlannedInstance) =>
+    (shared.get(objectName(instance)) ?? getKeptParts(instance))?.retainedBy;
+  const markIdle = applyForecasts([...deletions, ...adjusted], shared, getSuccessor, problems);
   const [deletes, others] = [deletions.map(markIdle), adjusted.map(markIdle)];
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));

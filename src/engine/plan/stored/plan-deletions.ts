@@ -52,7 +52,9 @@ export async function planDeletes(
       ),
     ),
   );
-  const planned = deletes.filter((instance) => instance !== undefined);
+  const planned = deletes
+    .filter((instance) => instance !== undefined)
+    .map((one) => (planning.isUnsettled(one.resource, one.key) ? { ...one, unsettled: true } : one));
   return sortForDestroy(
     planned.map((instance) => forgetIfRequested(planning, removed, instance, problems)),
     loaded,
