@@ -90,6 +90,8 @@ export interface PlanRequest {
    * if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
+  /** Whether a step on another host may run first. Errors that it could resolve are then returned as deferred errors. */
+  readonly followsOtherHosts?: boolean;
   /**
    * The dependencies of this resource that the plan updates or replaces, in sorted order. Omitted if the caller cannot
    * determine them.

@@ -1,7 +1,8 @@
 /** Tests that a plan reports an error unless an earlier change can resolve it (rule P6). */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -82,4 +83,44 @@ test.each([
   const { failed } = await embedded.apply(toCircuit(step(kind, "a/b/new", "create = true", ...settings)));
   expect(failed).toEqual([]);
   expect(readFileSync(inRoot("a/b/new"), "utf8")).toMatch(/k.*1/);
+});
+
+/** Returns a circuit for a second host, which shares its files with the first one like an NFS server. */
+async function toServerCircuit(body: string): Promise<string> {
+  const server = await startDemoHost();
+  onTestFinished(() => server.close());
+  const key = join(embedded.directory, "server-key");
+  writeFileSync(key, server.privateKey, { mode: 0o600 });
+  return `circuit "server" {
+    hosts = { h2 = { address = "${server.address}", port = ${server.port}, host_key = "${server.hostKey}" } }
+    ssh {
+      user             = "${server.user}"
+      private_key_file = "${key}"
+      agent            = false
+    }
+    ${toCircuit(body)}
+  }`;
+}
+
+test.each([
+  ["a command", command("touch ROOT/new")],
+  ["a file", file("new")],
+])("accepts a missing path that %s on another host creates first", async (_, earlier) => {
+  const before = await toServerCircuit(earlier);
+  const later = toCircuit(step("line", "new", 'line = "k=1"'));
+  await expect(embedded.plan(later, { before })).rejects.toThrow("File not found");
+  expect((await embedded.apply(`depends_on = [circuit.server]\n${later}`, { before })).failed).toEqual([]);
+});
+
+test("accepts an unknown owner that a command on another host may create first", async () => {
+  const before = await toServerCircuit(command("true"));
+  const later = toCircuit(step("file", "new", 'content = "x"', 'owner = "qqqqqqq"'));
+  await expect(embedded.plan(`depends_on = [circuit.server]\n${later}`, { before })).resolves.toBeDefined();
+});
+
+test("does not plan a step as idle if a command on another host may give it work", async () => {
+  const before = await toServerCircuit(command("touch ROOT/new"));
+  const later = toCircuit(step("absent", "new"));
+  const { changes } = await embedded.plan(`depends_on = [circuit.server]\n${later}`, { before });
+  expect(changes.filter(({ decision }) => decision.isIdle)).toEqual([]);
 });

@@ -8,7 +8,6 @@ import { kinds } from "../../resources/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { groupBy } from "../../values/group-by.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
@@ -117,20 +116,36 @@ const toModification = (change: SequencedChange, isRemoval: boolean): Modificati
 
 /** The modifications of a plan, indexed by host and by resource. */
 class Modifications {
-  readonly #byHost: Map<string | undefined, Modification[]>;
-  readonly #resources: Set<string>;
+  readonly #byHost = new Map<string | undefined, Modification[]>();
+  /** The distinct footprints of each resource, both in total and on each host. */
+  readonly #byResource = new Map<
+    string,
+    { all: Set<string>; byHost: Map<string | undefined, Set<string>> }
+  >();
 
   constructor(all: readonly Modification[]) {
-    const groups = groupBy(all, ({ footprint }) => footprint.host);
-    this.#byHost = new Map([...groups].map(([host, group]) => [host, [...group]]));
-    this.#resources = new Set(all.map(({ change }) => change.resource));
+    for (const modification of all) this.add(modification);
   }
 
   add(modification: Modification): void {
     const { footprint, change } = modification;
     if (!this.#byHost.has(footprint.host)) this.#byHost.set(footprint.host, []);
     this.#byHost.get(footprint.host)!.push(modification);
-    this.#resources.add(change.resource);
+    if (!this.#byResource.has(change.resource))
+      this.#byResource.set(change.resource, { all: new Set(), byHost: new Map() });
+    const { all, byHost } = this.#byResource.get(change.resource)!;
+    const key = JSON.stringify([footprint.reach, footprint.paths, footprint.accounts]);
+    all.add(key);
+    byHost.set(footprint.host, (byHost.get(footprint.host) ?? new Set<string>()).add(key));
+  }
+
+  /**
+   * Checks whether a resource makes a modification on another host that it does not also make on the given one. Such a
+   * modification can have any effect, for example through a network file system or a directory server.
+   */
+  #differsElsewhere(resource: string, host: string | undefined): boolean {
+    const found = this.#byResource.get(resource);
+    return found !== undefined && found.all.size > (found.byHost.get(host)?.size ?? 0);
   }
 
   /** Checks whether any modification that may run before a step can affect the given aspect of that step. */
@@ -142,10 +157,10 @@ class Modifications {
     const local = [footprint.host, undefined].some((host) =>
       this.#byHost.get(host)?.some((one) => mayAffect(one.footprint, footprint, cause) && mayPrecede(one)),
     );
+    if (local) return true;
     // A step on another host can start a server or publish a file that this step needs.
-    return (
-      local ||
-      (cause.type === "unknown" && (change.predecessors?.some((one) => this.#resources.has(one)) ?? true))
-    );
+    return cause.type === "unknown"
+      ? (change.predecessors?.some((one) => this.#byResource.has(one)) ?? true)
+      : (change.predecessors ?? []).some((one) => this.#differsElsewhere(one, footprint.host));
   }
 }

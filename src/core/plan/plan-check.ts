@@ -67,13 +67,15 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
   readonly local: LocalFiles;
   readonly prior: Value;
   readonly priorPrivate: Uint8Array;
+  /** See `PlanRequest.followsOtherHosts`. */
+  readonly followsOtherHosts?: boolean;
 }
 
 /** Runs the plan checks for a planned create, update or replacement, and returns their diagnostics and findings. */
 export async function checkPlan(
   context: ProviderContext,
   kind: Kind,
-  { planned, decision, diagnostics, config, local, prior, priorPrivate }: PlanCheckInput,
+  { planned, decision, diagnostics, config, local, prior, priorPrivate, followsOtherHosts }: PlanCheckInput,
 ): Promise<PlanCheckResult> {
   if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
     return emptyCheckResult;
@@ -109,7 +111,7 @@ export async function checkPlan(
       ...needs.map((need) => readNeed(context, session, need)),
     ]);
     const removals = getPlannedRemovals(context, host, kind);
-    const others = context.plannedChanges.hasOthers(host, instance);
+    const others = followsOtherHosts === true || context.plannedChanges.hasOthers(host, instance);
     const run = getRunContext(context, session);
     const stored = isNull(prior)
       ? undefined

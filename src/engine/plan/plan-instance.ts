@@ -61,6 +61,8 @@ export interface InstanceToPlan {
   readonly interruptedCreate: RefreshedInstance | undefined;
   /** Whether an earlier apply was interrupted while updating this object, which may therefore be partly updated. */
   readonly unsettled: boolean;
+  /** See `PlanRequest.followsOtherHosts`. */
+  readonly followsOtherHosts: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Deduplicates SSH settings, so that instances on the same host share one copy in memory. */
@@ -290,6 +292,7 @@ async function requestPlans(
     priorPrivate: priorPrivateData(existing, instance.interruptedCreate),
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
+    ...(instance.followsOtherHosts && { followsOtherHosts: true }),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
     // A replacement is planned without prior state, which would skip the check that a disk still has the expected UUID.

@@ -166,6 +166,7 @@ function expandInstances(
   planning.expansions.set(address, expansion);
   planning.values.declare(address, expansion, type.objectType);
   const stored = planning.refreshed.get(address);
+  const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   return listInstanceKeys(expansion).map((key) => {
     const self = getInstanceBindings(expansion, key);
     return {
@@ -179,7 +180,18 @@ function expandInstances(
       refreshed: stored?.get(key),
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
+      followsOtherHosts,
       replacing: findReplaceReason(planning, loaded, key, self, problems),
     };
   });
 }
+
+/** Checks whether a resource depends on one that may have no instance on the same host. */
+const mayFollowOtherHosts = (
+  { loaded }: PlannerWorkingState,
+  { resource, allPredecessors }: LoadedResource,
+): boolean =>
+  allPredecessors.some((address) => {
+    const { mode, origin } = loaded.resources.get(address)!.resource;
+    return mode !== "data" && (origin?.runOnce === true || origin?.circuit !== resource.origin?.circuit);
+  });
