@@ -289,6 +289,7 @@ export const diagnosticCodes: readonly string[] = [
   "kernel-module-required-at-boot",
   "kernel-parameter-overridden",
   "key-authorized-with-other-options",
+  "key-file-unsafe",
   "key-file-unused-by-sshd",
   "key-revocation-failed",
   "label-too-long",

@@ -225,3 +225,4 @@ export {
 } from "./later-edits.ts";
 export { getDeliveredName } from "../../values/schema/file-roles.ts";
 export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";
+export { hiddenContentReason } from "./paths/path-facts.ts";

@@ -40,6 +40,29 @@ describeLab("diagnostic codes of OpenSSH", () => {
     settings: key,
     detail: "/etc/ssh/keys/plain",
   });
+  /** Applies a key for a new user, and then runs a script in that user's home directory. */
+  const withDrift = (user: string, drift: string) => ({
+    setUp: `useradd -m ${user}`,
+    earlier: `user = "${user}"; key = "${first}"`,
+    drift: `cd ~${user}; ${drift}`,
+    settings: `user = "${user}"; key = "${first}"`,
+  });
+  triggers("authorized_key", "key-file-unsafe", {
+    when: "the file is world-writable",
+    ...withDrift("bob", "chmod 666 .ssh/authorized_keys"),
+    detail: 'write to "/home/bob/.ssh/authorized_keys" (mode 0666)',
+  });
+  triggers("authorized_key", "key-file-unsafe", {
+    when: "the home directory is world-writable",
+    ...withDrift("carol", "chmod 777 .; chmod 755 .ssh; chmod 644 .ssh/*"),
+    detail: 'write to "/home/carol" (mode 0777)',
+  });
+  triggers("authorized_key", "file-edit-blocked", {
+    when: "~/.ssh is world-writable",
+    ...withDrift("dave", "chmod 777 .ssh"),
+    settings: `user = "dave"; key = "${first}"; state = "absent"`,
+    detail: 'directory step with path = "/home/dave/.ssh"',
+  });
   triggers("authorized_key", "key-revocation-failed", {
     when: "a shared file contains the key",
     ...withSharedFile,

@@ -67,6 +67,7 @@ import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
+import { warnAboutUnsafePaths } from "./strict-modes.ts";
 import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 
 export const authorizedKeyKind = defineStep({
@@ -101,6 +102,8 @@ export const authorizedKeyKind = defineStep({
     exists: ({ settings, facts }) =>
       settings.state === "absent" || findDeclaredEntries(facts.lines, settings).length > 0,
     values: readValues,
+    warnings: ({ settings, facts }) =>
+      addsKeys(settings) ? warnAboutUnsafePaths(facts.unsafePaths ?? []) : [],
     differences: {
       exclusive: ({ host, found }) =>
         found.exclusive !== false

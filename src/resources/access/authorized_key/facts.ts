@@ -6,6 +6,7 @@ import {
   buildRecordsScript,
   conventionalHome,
   type FactQuery,
+  hiddenContentReason,
   lines,
   maxContentsResponseBytes,
   parseRecords,
@@ -26,6 +27,7 @@ import {
 } from "../shared/openssh/ssh-file.ts";
 import otherKeyFilesLibrary from "./other-key-files.sh";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
+import { parseUnsafePaths, type UnsafeKeyPath } from "./strict-modes.ts";
 
 export const locateKeyFile = createLocator("authorized_keys");
 
@@ -56,6 +58,8 @@ export interface UserAuthorizedKeysFiles extends OpensshFileFacts {
   readonly others: readonly AdditionalKeyFile[];
   /** Whether sshd ignores the managed key file because `AuthorizedKeysFile` does not list it. */
   readonly isIgnored: boolean;
+  /** The paths whose owner or mode makes sshd ignore the managed key file. They are not read if the step sets `path`. */
+  readonly unsafePaths?: readonly UnsafeKeyPath[];
   /**
    * Whether the keys in the configured `path` also allow logging in as root. This is only checked when a plan adds a
    * key.
@@ -91,17 +95,26 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => {
       const primaryFile = parseSshFile(record, locations[i]!);
-      if (primaryFile.state !== "present") return primaryFile;
+      if (primaryFile.state !== "present") return explainHiddenFile(primaryFile, record);
       return {
         ...primaryFile,
         facts: {
           ...primaryFile.facts,
           others: parseOtherKeyFiles(record, primaryFile.facts),
           isIgnored: record.has("ignored"),
+          unsafePaths: record.has("lax") || record.has("ignored") ? [] : parseUnsafePaths(record),
         },
       };
     }),
 };
+
+/** Names the path at fault if the key file was not read because another user may have put it there. */
+function explainHiddenFile(failure: ReadResult<never>, record: Sections): ReadResult<never> {
+  if (failure.state !== "unreadable" || failure.why !== hiddenContentReason) return failure;
+  const { problem, advice } = parseUnsafePaths(record).at(-1) ?? {};
+  if (problem === undefined) return failure;
+  return { ...failure, why: `was not read for security reasons, because ${problem}. ${advice}` };
+}
 
 const parseOtherKeyFiles = (record: Sections, { account }: OpensshFileFacts): readonly AdditionalKeyFile[] =>
   record.all("other").map((text, i) => {

@@ -7,12 +7,20 @@
 # c3x_print_other_key_files USER
 # Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section
 # "other" contains SCOPE PATH, and "other N" contains the content if the file exists. Prints the section "ignored" if
-# sshd does not read ~/.ssh/authorized_keys. Call c3x_print_home_file first.
+# sshd does not read ~/.ssh/authorized_keys. The section "modes" has UID GID MODE PATH for that file and its
+# directories, and "lax" means that StrictModes is off. Call c3x_print_home_file first.
 c3x_print_other_key_files() {
   [ -n "$c3x_entry" ] || return 0
   c3x_login=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
   c3x_patterns=$(sshd -T -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>/dev/null </dev/null |
-    sed -n 's/^authorizedkeysfile //p')
+    sed -n -e 's/^authorizedkeysfile //p' -e 's/^strictmodes no$/%lax/p')
+  case $c3x_patterns in *%lax*) c3x_section lax; c3x_patterns=${c3x_patterns%%"%lax"*}${c3x_patterns#*"%lax"} ;; esac
+  # sshd checks the directories of the resolved path, so those before a symbolic link do not count.
+  set -- "$c3x_own"
+  [ -L "$1" ] || set -- "$1" "${1%/*}"
+  [ -L "$1" ] || [ -L "$2" ] || set -- "$@" "$c3x_home"
+  c3x_section modes
+  [ ! -f "$1" ] || stat -L -c '%u %g %a %n' -- "$@" 2>/dev/null
   set -f
   # shellcheck disable=SC2086 # The value is a list of patterns.
   set -- ${c3x_patterns:-.ssh/authorized_keys .ssh/authorized_keys2}
