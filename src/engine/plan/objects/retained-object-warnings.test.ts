@@ -17,6 +17,11 @@ test("reports all objects of a renamed host in one warning that suggests a moved
   expect(found[1]).toContain('module.m["k"].web / a on web1 is being removed');
 });
 
+test("says that a renamed step can still delete the objects", () => {
+  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', 'conn3x_file.web__new["web1"]'));
+  expect(found).toContain("step new takes the objects over, and removing it later can still delete");
+});
+
 test("uses bracket syntax for a name that is not an identifier", () => {
   const [found] = warningTexts(pair('conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["c"]'));
   expect(found).toContain('from = host["a.b"] and to = host.c');

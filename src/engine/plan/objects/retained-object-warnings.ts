@@ -115,7 +115,7 @@ function renameWarning(rename: AddressRename, objects: readonly RetainedObject[]
 
 /** Returns the hint to add a `moved` block, which preserves the state across a rename. */
 const movedBlockHint = ({ noun, from, to }: AddressRename): string =>
-  ` If you renamed ${noun} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(noun, from)} and to = ${formatReference(noun, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
+  ` If you renamed ${noun} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(noun, from)} and to = ${formatReference(noun, to)}. Without it, ${noun} ${to} takes the objects over, and removing it later can still delete those that Conn3x created.`;
 
 const formatReference = (noun: string, name: string): string =>
   isIdentifier(name) ? `${noun}.${name}` : `${noun}[${JSON.stringify(name)}]`;
