@@ -118,6 +118,15 @@ export class DiagnosticCollector {
     this.report(error);
   }
 
+  /** Withdraws the matching warnings, except for those that were also reported for another host. */
+  withdrawWarnings(matches: (warning: Diagnostic) => boolean): void {
+    const withdrawn = this.#found.filter(
+      ({ diagnostic, otherHosts }) =>
+        diagnostic.severity === "warning" && otherHosts.size === 0 && matches(diagnostic),
+    );
+    for (const warning of withdrawn) this.#found.splice(this.#found.indexOf(warning), 1);
+  }
+
   /** Adds several diagnostics. Returns true if none of them is an error. */
   reportAll(diagnostics: readonly Diagnostic[]): boolean {
     for (const diagnostic of diagnostics) this.report(diagnostic);

@@ -107,6 +107,10 @@ export function assemblePlan(
       ? []
       : [{ ...retention, address: subject.address, action: decision.action }];
   });
+  // Each deletion was checked before it was known that another instance keeps its object.
+  problems.withdrawWarnings(
+    ({ code, address }) => code === "user-in-use" && staying.some((one) => one.address === address),
+  );
   for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
   problems.reportAll(others.flatMap((one) => previousObjectWarning(one.subject.address, getKeptParts(one))));
   const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");

@@ -9,6 +9,8 @@ import { embeddedEngine } from "../../../src/engine/index.ts";
 export interface JsonOutcome {
   readonly status: number;
   readonly diagnostics: readonly DiagnosticJson[];
+  /** The complete output. */
+  readonly output: string;
 }
 
 /** Runs a command with `-json` in a directory. Commands must not overlap, because they share the working directory. */
@@ -35,7 +37,7 @@ export async function runInProcess(directory: string, name: string, ...rest: str
       cli,
     });
     const lines = output.split("\n").filter((line) => line !== "");
-    return { status, diagnostics: lines.flatMap((line) => JSON.parse(line).diagnostic ?? []) };
+    return { status, output, diagnostics: lines.flatMap((line) => JSON.parse(line).diagnostic ?? []) };
   } finally {
     process.chdir(previous);
   }

@@ -49,7 +49,11 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
   const change = { name: "delete", home: "change the home directory of", uid: "change the UID of" }[
     attribute
   ];
-  const detail = `Conn3x cannot ${change} the user ${planned.name} while it has running processes, such as ${process}. Stop them in an earlier step.`;
+  const advice =
+    isDesiredAbsent(planned) && planned.on_remove === "delete"
+      ? "Unless this run stops them first, for example by removing their service, stop them before you apply."
+      : "Stop them in an earlier step.";
+  const detail = `Conn3x cannot ${change} the user ${planned.name} while it has running processes, such as ${process}. ${advice}`;
   return errorAt(attribute, "user-in-use", "User has running processes", detail);
 }
 
@@ -157,10 +161,10 @@ export function describeSideEffects(
 ): readonly string[] {
   const { user } = facts;
   if (user === undefined) return [];
-  if (isDesiredAbsent(planned))
-    return [
-      planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
-    ];
+  if (isDesiredAbsent(planned)) {
+    if (planned.remove_home === true) return [`removes ${user.home} and all of its contents`];
+    return facts.lacksHome ? [] : [`keeps ${user.home}`];
+  }
   const { uid, gid, home } = diffUserFields(planned, facts);
   const group = definiteValue(planned.group);
   const hasNewGroup = gid !== undefined || (group !== undefined && !facts.database.groups.has(group));

@@ -56,6 +56,8 @@ export interface UserFacts {
    * processes would block the change.
    */
   readonly process?: string;
+  /** Whether the home directory is missing. It is only checked together with {@link process}. */
+  readonly lacksHome?: boolean;
   /**
    * Whether sshd runs without PAM, in which case it rejects SSH keys for locked accounts. This is only checked when a
    * plan locks the account.
@@ -147,6 +149,8 @@ function parseShadow(line: string): readonly [string, ShadowEntry] {
   ];
 }
 
+const noHomeMarker = "no home\n";
+
 /**
  * Looks for a running process that belongs to the user. Like usermod(8), it skips processes with a different root
  * directory, because the same UID in a container is a different user.
@@ -159,7 +163,8 @@ const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
     if (!mayBeRemoved && !isBlockedByProcesses(settings, facts)) return undefined;
     return {
       type: "script",
-      script: script`# shellcheck disable=SC2013 # Paths in /proc contain no white space.
+      script: script`[ -e ${facts.user.home} ] || printf %s ${noHomeMarker}
+# shellcheck disable=SC2013 # Paths in /proc contain no white space.
 for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
   process=\${file%/status}
   # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
@@ -167,8 +172,12 @@ for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[
 done`,
     };
   },
-  parse: ({ response: { stdout }, facts }) =>
-    stdout.length === 0 ? facts : { ...facts, process: stdout.toString("utf8").replace(/\p{Cc}/gu, "?") },
+  parse({ response: { stdout }, facts }) {
+    const text = stdout.toString("utf8");
+    const lacksHome = text.startsWith(noHomeMarker);
+    const process = text.slice(lacksHome ? noHomeMarker.length : 0).replace(/\p{Cc}/gu, "?");
+    return { ...facts, ...(lacksHome && { lacksHome }), ...(process !== "" && { process }) };
+  },
 };
 
 const noPamMarker = "no PAM\n";
