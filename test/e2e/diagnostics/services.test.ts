@@ -23,6 +23,10 @@ describeLab("diagnostic codes of services", () => {
     settings: `${job}; command = "date +%F"`,
     detail: "first unescaped %",
   });
+  triggers("cron", "unknown-user", {
+    settings: `${job}; command = "true"; user = "nosuch"`,
+    detail: "The user nosuch does not exist",
+  });
   triggers("cron", "cron-directory-not-found", {
     setUp: "mv /etc/cron.d /etc/cron.moved",
     settings: `${job}; command = "true"`,
