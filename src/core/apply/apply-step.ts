@@ -230,7 +230,9 @@ export async function buildStepFailure(
     return partialUpdateResponse(kind, request, failure);
   const data = buildPrivateData(work, before);
   if (data.existedBefore !== false)
-    return (await mayHaveConverged(work, error)) ? { ...failure, mayBeComplete: true } : failure;
+    return before !== undefined && (await mayHaveConverged(work, error))
+      ? { ...failure, mayBeComplete: true }
+      : failure;
   return mayStillBeRunning(error) || (await mayExistOnHost(work))
     ? partialCreateResponse(
         context,
