@@ -117,7 +117,12 @@ export interface PlanRequest {
  * else.
  */
 export type ProblemCause =
-  | { readonly type: "paths" | "unknown" }
+  | { readonly type: "unknown" }
+  | {
+      readonly type: "paths";
+      /** Whether a change to the groups of the effective user could also remove the cause. Defaults to false. */
+      readonly dependsOnGroups?: boolean;
+    }
   | { readonly type: "account"; readonly name: string };
 
 /** An error with which the apply fails unless an earlier change removes its cause. */

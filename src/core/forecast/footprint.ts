@@ -91,6 +91,7 @@ export function mayAffect(change: Footprint, step: Footprint, cause: ProblemCaus
     return change.reach === "accounts"
       ? change.accounts.includes(cause.name)
       : mayOverlap(change.paths, accountSources);
-  if (cause.type === "paths" && step.reach === "paths") return mayOverlap(change.paths, step.paths);
+  if (cause.type === "paths" && step.reach === "paths")
+    return mayOverlap(change.paths, cause.dependsOnGroups ? [...step.paths, ...accountSources] : step.paths);
   return change.paths.length > 0;
 }

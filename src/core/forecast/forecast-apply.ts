@@ -93,8 +93,11 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
 export function deferError(error: Diagnostic, found: ReadResult<unknown>, { login }: Session): DeferredError {
   // Whether another user than root can read a path also depends on that user's groups.
   const isRoot = (login.become ? login.becomeUser : login.user) === "root";
-  const isAboutPaths = pathErrorCodes.has(error.code) && (found.state !== "unreadable" || isRoot);
-  return { error, cause: { type: isAboutPaths ? "paths" : "unknown" } };
+  const dependsOnGroups = found.state === "unreadable" && !isRoot;
+  return {
+    error,
+    cause: pathErrorCodes.has(error.code) ? { type: "paths", dependsOnGroups } : { type: "unknown" },
+  };
 }
 
 /**
