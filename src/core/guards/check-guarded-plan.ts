@@ -20,7 +20,7 @@ import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resourc
 import { getKeepReason } from "../objects/object-removal.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
-import { findSession, type ProviderContext } from "../provider-context.ts";
+import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
@@ -111,10 +111,12 @@ async function checkProposal(
   try {
     return await checkOnHost({ context, session, kind }, proposal);
   } catch (error) {
-    if (!(error instanceof HostError)) throw error;
+    if (!(error instanceof HostError || error instanceof InstanceFailure)) throw error;
     // The kind's own checks report a host that cannot be reached.
-    if (error.code !== "timeout" && error.code !== "too_much") return nothingToReport;
-    const text = `The plan could not check whether this step affects the login: ${error.message}.`;
+    if (error instanceof HostError && error.code !== "timeout" && error.code !== "too_much")
+      return nothingToReport;
+    const text =
+      "The plan could not check whether this step affects the login, because the host did not return a complete response.";
     const change = { subject: "a protected file", affectsLogin: false };
     return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
   }

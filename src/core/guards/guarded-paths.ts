@@ -6,10 +6,11 @@ import type { Session } from "../../host/ssh/index.ts";
 import { conventionalHome } from "../../resources/framework/accounts/settings.ts";
 import { connectionScript } from "../../resources/framework/accounts/ssh-connection.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
-import { buildSectionsScript, parseSections } from "../../resources/framework/query-output-sections.ts";
+import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import { allGuards, buildGuardDefinitions, type GuardedPaths } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { querySections } from "./query-sections.ts";
 
 /** Removes redundant slashes and dot segments from an absolute path. */
 export const normalizePath = (path: string): string => posix.normalize(path).replace(/(?<=.)\/$/, "");
@@ -55,7 +56,7 @@ async function discoverPaths(session: Session, login: RunLogin | undefined): Pro
       lines([script`c3x_section ${subject}; c3x_print_targets ${paths}`, discover ?? raw("")]),
     ),
   );
-  const sections = parseSections((await session.query(query, { purpose: "locate guarded files" })).stdout);
+  const sections = await querySections(session, query, "locate the protected files");
   return new Map(
     allGuards.map((guard) => {
       // A masked unit is a link to /dev/null, which must never be saved or restored.

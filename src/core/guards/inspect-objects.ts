@@ -2,9 +2,9 @@
 import { lines, raw } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
-import { noSections, parseSections, type Sections } from "../../resources/framework/query-output-sections.ts";
+import { noSections, type Sections } from "../../resources/framework/query-output-sections.ts";
 import { buildInspection, type Guard } from "../../resources/index.ts";
-import { hiddenFileContents } from "../hosts/query-host.ts";
+import { querySections } from "./query-sections.ts";
 
 /**
  * Returns the current state of the guards' objects.
@@ -17,6 +17,5 @@ export async function inspectObjects(
 ): Promise<Sections> {
   if (guards.length === 0) return noSections;
   const query = lines([raw("c3x_root="), buildInspection(guards, login)]);
-  const { stdout } = await session.query(query, { purpose: "inspect guarded files", ...hiddenFileContents });
-  return parseSections(stdout);
+  return querySections(session, query, "inspect the protected files");
 }
