@@ -39,15 +39,15 @@ describeLab("kinds", () => {
     });
 
     test("replaces the file only if validation passes, and keeps a backup", async () => {
-      const settings = { path: "/etc/sudoers.d/web", mode: "0440", validate: "visudo -cf %s", backup: true };
+      const settings = { path: "/srv/rules", mode: "0440", validate: "visudo -cf %s", backup: true };
       const first = await made("file", { ...settings, content: "deploy ALL=(ALL) NOPASSWD: ALL\n" });
       const refused = await apply("file", { ...settings, content: "deploy ALL=(ALL\n" }, first);
       expect(problem(refused)).toMatch(/did not pass validation with "visudo -cf %s"[\s\S]*syntax error/);
-      expect(await cat("/etc/sudoers.d/web")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
+      expect(await cat("/srv/rules")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
       await made("file", { ...settings, content: "# empty\n" }, first);
-      expect(await host().must("cat /etc/sudoers.d/web.*~")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
-      expect(await host().must("stat -c %a /etc/sudoers.d/web")).toBe("440\n");
-      await host().must("rm /etc/sudoers.d/web*");
+      expect(await host().must("cat /srv/rules.*~")).toBe("deploy ALL=(ALL) NOPASSWD: ALL\n");
+      expect(await host().must("stat -c %a /srv/rules")).toBe("440\n");
+      await host().must("rm /srv/rules*");
     });
 
     test.each([
