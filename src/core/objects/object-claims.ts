@@ -261,7 +261,10 @@ function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
 function writesOtherFiles(a: ManagedObject, b: ManagedObject): boolean {
   if (a.type.name !== b.type.name || a.type.schema.paths === undefined) return false;
   const [own, other] = [a, b].map((one) =>
-    pathClaims(one).flatMap(({ whole, path }) => (whole ? [path] : [])),
+    // A path in a setting can be another name for the same file, such as a swap file behind a link.
+    pathClaims(one).flatMap(({ whole, path, setting }) =>
+      whole && one.type.schema.attributes[setting]?.occupies === undefined ? [path] : [],
+    ),
   );
   return own!.length > 0 && other!.length > 0 && !own!.some((path) => other!.includes(path));
 }
