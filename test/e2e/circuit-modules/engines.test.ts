@@ -162,7 +162,7 @@ circuit "web" {
 
     // The embedded engine does not download modules.
     if (options.length > 0)
-      test("plans no changes when the same module is published as JSON and downloaded", async () => {
+      test("plans no changes when the same module is published as JSON and downloaded", later, async () => {
         const published = join(directory, ".published");
         cpSync(join(import.meta.dirname, "modules"), published, { recursive: true });
         expect(await conn3x(join(published, "app"), "compile", "-format=json")).toMatchObject({ status: 0 });

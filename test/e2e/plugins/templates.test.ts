@@ -143,7 +143,7 @@ describeLab("kinds from the templates", () => {
       expect(await readHostObjects()).toBe("600 fifo\n512\nIt's 512\n2\n");
       await conn3x("plan -detailed-exitcode");
       await conn3x("destroy -auto-approve");
-      expect(await onHost("ls /srv /etc/motd.d")).not.toMatch(/jobs|disk/);
+      expect(await onHost("find /srv /etc -path '/srv/*' -o -path '/etc/motd.d/*'")).not.toMatch(/jobs|disk/);
     },
   );
 
