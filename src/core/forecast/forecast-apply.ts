@@ -3,6 +3,7 @@
  * result holds unless an earlier change affects the step, which `planned-sequence.ts` decides for the whole plan.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
@@ -41,7 +42,9 @@ export async function forecastOperations(
   { planned, decision, config, prior, priorPrivate, shared }: ForecastInput,
   found: ReadResult<unknown>,
 ): Promise<readonly Operation[] | undefined> {
-  if (kind.program !== undefined || found === notKnownYet || !isWhollyKnown(config)) return undefined;
+  if (kind.program !== undefined || !isWhollyKnown(config)) return undefined;
+  // The result is compared by value, because each plug-in has its own copy of the constant.
+  if (isDeepStrictEqual(found, notKnownYet)) return undefined;
   // With `-untrusted`, an object can be unreadable only because its script was not allowed to run.
   if (found.state === "unreadable" && isCheckoutUntrusted()) return undefined;
   const work = createStepApply(context, kind, {
