@@ -59,6 +59,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
     const rule = (port: number): Step => [kind, `backend = "nftables"; port = "${port}"`];
     const listPorts = async () => (await sh("nft list table inet conn3x")).match(/(?<=dport )\d+/g)?.sort();
     const { run } = createStepRunner(lab);
+    await sh(clearTable);
     await run({ a: rule(80), b: rule(80) }, "apply -auto-approve");
     for (const [a, b] of [
       [80, 81],
