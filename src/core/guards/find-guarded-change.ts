@@ -1,5 +1,6 @@
 /** @module Determines which guarded objects a step changes, from the paths that its kind declares or writes. */
 import { getHostIdentity } from "../../host/login/index.ts";
+import { raw } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
@@ -52,9 +53,12 @@ export async function findGuardedChange(
   const { context, session, kind } = step;
   if (hasOwnPrediction(kind)) return undefined;
   const declared = listStepPaths(step, object, operations);
-  const { login } = getRunContext(context, session);
-  if (!declared.some((path) => mayBeGuarded(path, login) && !(isMount(kind) && path === "/etc/fstab")))
+  const getLogin = () => getRunContext(context, session).login;
+  if (!declared.some((path) => mayBeGuarded(path, getLogin()) && !(isMount(kind) && path === "/etc/fstab")))
     return undefined;
+  // The login is known only once the session has connected, and the first step of a saved plan has not connected yet.
+  if (getLogin() === undefined) await session.query(raw(":"), { purpose: "identify the login" });
+  const login = getLogin();
   const known = await getGuardedPaths(context, session, login);
   const active = candidates.filter(({ protects, hasValidator }) =>
     isMount(kind) ? login !== undefined && protects === "login" : login !== undefined || hasValidator,

@@ -195,6 +195,14 @@ describeLab("guards on the objects that a login needs", () => {
     expect(await logIn()).toBe("root");
   });
 
+  test("rolls back the first step of a saved plan, which starts without a connection", async () => {
+    const { run } = createStepRunner(lab);
+    const steps: Steps = { clear: ["file", `path = "${keys}"; content = ""`] };
+    await run(steps, "plan -out=saved");
+    expect((await run(steps, "apply saved", 1)).map(({ code }) => code)).toContain("login-lockout");
+    expect(await logIn()).toBe("root");
+  });
+
   test("does not accept the untested content that a killed run has left", async () => {
     const content = "DenyUsers deploy\n";
     const pending = { id: "0", directory: rollbackDirectory, seconds: 600 };
