@@ -14,7 +14,12 @@ import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../val
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { findDeclaredChange, protectTogether, rollBackAbandoned } from "../guards/perform-guarded.ts";
+import {
+  findDeclaredChange,
+  mayBeUnconfirmed,
+  protectTogether,
+  rollBackAbandoned,
+} from "../guards/perform-guarded.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
@@ -128,10 +133,16 @@ interface InitialHostState {
   readonly recreate?: boolean;
 }
 
-async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
+/** Rolls back an abandoned change first. The plan may have seen its content, so the object need no longer exist. */
+async function withoutAbandonedChange(work: StepApplyContext): Promise<StepApplyContext> {
+  const hasRolledBack = (await mayBeUnconfirmed(work, work.desired)) && (await rollBackAbandoned(work));
+  return hasRolledBack ? { ...work, request: { ...work.request, adopts: false } } : work;
+}
+
+async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
+  const work = await withoutAbandonedChange(planned);
   const { context, session, kind, desired, request, progress } = work;
-  const guarded = await findDeclaredChange(work, desired);
-  if (guarded !== undefined) await rollBackAbandoned(work, progress);
+  const guarded = hasLaterEdits(request.planned) ? await findDeclaredChange(work, desired) : undefined;
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([
@@ -150,9 +161,7 @@ async function applyLocked(work: StepApplyContext): Promise<ApplyResponse> {
       (error) => reapplyLaterEdits(local, error),
     );
   const outcome = await settle(
-    guarded !== undefined && hasLaterEdits(request.planned)
-      ? protectTogether(work, guarded, progress, modify)
-      : modify(),
+    guarded !== undefined ? protectTogether(work, guarded, progress, modify) : modify(),
   );
   const started =
     outcome.status === "fulfilled"

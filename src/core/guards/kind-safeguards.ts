@@ -2,6 +2,8 @@
  * @module States how guards treat particular built-in kinds. The lists are not properties of the kinds, because a plug-in
  * must not be able to switch the guards off or to run its scripts during a plan.
  */
+import type { Session } from "../../host/ssh/index.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 const isOneOf =
@@ -25,3 +27,16 @@ export const changesOnlyFiles = isOneOf(
 
 /** Checks whether the kind writes a unit file, and runs scripts only to reload systemd and to control the unit. */
 export const writesUnitFile = isOneOf("systemd_unit");
+
+/** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
+export function mayChangeOwnLogin(
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  { access }: Session,
+): boolean {
+  if (isOneOf("sudoers")(kind)) return true;
+  const users = isOneOf("user group authorized_key")(kind)
+    ? [object.name, object.user, object.members].flat()
+    : [];
+  return users.some((user) => typeof user === "string" && access.actsAs(user));
+}
