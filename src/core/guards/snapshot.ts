@@ -1,16 +1,12 @@
 /** @module Builds the scripts that save guarded files before a change and restore them during a rollback. */
-import { posix } from "node:path";
 import { renameOver } from "../../host/shell/replace-by-rename.ts";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
-import { isWithin } from "../../values/host-path.ts";
+import { isWithin, withAncestors } from "../../values/host-path.ts";
 import type { GuardedChange } from "./find-guarded-change.ts";
 import snapshotLibrary from "./snapshot.sh";
 
 const functions = lines([walkFunctions, renameOver, raw(snapshotLibrary)]);
-
-const listParents = (path: string): readonly string[] =>
-  posix.dirname(path) === "/" ? [] : [...listParents(posix.dirname(path)), posix.dirname(path)];
 
 /**
  * Returns the scripts that save and restore the guarded paths of a change. They also cover the owner and mode of the
@@ -23,7 +19,7 @@ export function buildSnapshot(
   directory: string,
 ): { readonly save: Script; readonly restore: Script } {
   const entries = paths.filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
-  const parents = [...new Set(entries.flatMap(listParents))].filter((parent) =>
+  const parents = [...new Set(entries.flatMap((path) => withAncestors(path).slice(0, -1)))].filter((parent) =>
     declared.some((path) => isWithin(parent, path)),
   );
   const objects = [
