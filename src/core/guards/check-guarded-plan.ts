@@ -22,7 +22,7 @@ import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
@@ -42,19 +42,20 @@ const nothingToReport: GuardPlanResult = { diagnostics: [] };
  * Checks the guarded objects that the plan of an instance changes or removes. Call it after the kind's own checks, which
  * resolve the instance's paths and report an unreachable host.
  *
+ * @param data the decoded private data of the prior object
  * @param reported the diagnostics of those checks. A lockout that the kind has reported is not reported again.
  */
 export async function checkGuardedPlan(
   context: ProviderContext,
   kind: Kind,
   request: PlanRequest,
+  data: PrivateData,
   { decision, planned }: PlannedValuesAndAction,
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
   if (kind.role === "action" || decision.action === "none" || hasOwnPrediction(kind) || hasErrors(reported))
     return [];
-  const { prior, priorPrivate, config } = request;
-  const data = decodePrivate(kind.schema, priorPrivate);
+  const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
   const isQuiet =
     (request.sensitivePaths?.length ?? 0) > 0 || (!isNull(config) && setsWriteOnly(kind, config));

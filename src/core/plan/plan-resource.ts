@@ -76,7 +76,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
       : checkResult.diagnostics;
     const reported = [...diagnostics, ...checked, ...(removalResult?.diagnostics ?? [])];
-    const guarded = await checkGuardedPlan(concealed, kind, request, outcome, reported);
+    const guarded = await checkGuardedPlan(concealed, kind, request, data, outcome, reported);
     const besides = [
       ...(removalResult?.removalNotes ?? []),
       ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
