@@ -3,7 +3,7 @@
  * user command or large upload runs on a separate SSH channel.
  */
 
-import { takeCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
+import { collectCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
@@ -186,7 +186,8 @@ export function createHostSession(
   };
 
   const createdDirectories = new Set<string>();
-  const collectReports = (result: CommandResult) => takeCreatedDirectories(result, createdDirectories);
+  const collectReports = (text: string, send: (text: string) => Promise<CommandResult>) =>
+    collectCreatedDirectories(text, createdDirectories, send);
 
   const session: HostSession = {
     login,
@@ -207,13 +208,13 @@ export function createHostSession(
     async mutate(script, _written, pipelineSlot) {
       assertOpen();
       assertNoNul(script.text);
-      return collectReports(await queue.mutate(script.text, pipelineSlot));
+      return collectReports(script.text, (text) => queue.mutate(text, pipelineSlot));
     },
     run(request) {
       const environment = request.isBuiltIn ? "facts" : "host";
       if (request.reads) return readWithinBudget(request, environment);
-      const work = runOnOwnChannel(request, environment);
-      return request.isBuiltIn ? work.then(collectReports) : work;
+      const send = (script: string) => runOnOwnChannel({ ...request, script }, environment);
+      return request.isBuiltIn ? collectReports(request.script, send) : send(request.script);
     },
     async findOrphanedCommand(requests) {
       assertOpen();
@@ -226,15 +227,19 @@ export function createHostSession(
       // scripts.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
-      const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.mutate(job.script, request.link);
+      const work = collectReports(job.script, (script) =>
+        ownChannel ? runOnOwnChannel({ ...job, script }, "facts") : queue.mutate(script, request.link),
+      );
       if (!ownChannel) onQueued?.();
-      const result = collectReports(await work);
+      const result = await work;
       if (result.status !== 0) throw putError(login, request, result);
     },
     async putNew(files, pipelineSlot) {
       assertOpen();
-      const result = await queue.mutate(createPutNewJob(login, files), pipelineSlot);
-      return parsePutResult(login, files, collectReports(result));
+      const result = await collectReports(createPutNewJob(login, files), (text) =>
+        queue.mutate(text, pipelineSlot),
+      );
+      return parsePutResult(login, files, result);
     },
     async reset() {
       time.reset();

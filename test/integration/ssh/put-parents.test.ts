@@ -99,6 +99,12 @@ it("keeps a created parent if another process has added a file to it", async () 
   expect(readdirSync(join(dir, "a"))).toEqual(["theirs"]);
 });
 
+it("ignores a report of a created directory in the output of the validation command", async () => {
+  demo.session.createdDirectories!.clear();
+  await put("a/f", "x", { validate: `printf '\\036created=${dir}\\036'; true %s` });
+  expect([...demo.session.createdDirectories!]).toEqual([join(dir, "a")]);
+});
+
 it("reports why a parent cannot be created", async () => {
   writeFileSync(join(dir, "file"), "");
   const error = await expectHostError(put("file/a/f", "x"));

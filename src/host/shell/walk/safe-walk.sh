@@ -129,8 +129,8 @@ c3x_cd_create() {
 
 # c3x_report_created NAME
 # Reports a new directory in $c3x_reached to the controller, which removes it with the last step that needs it.
-# created-directory-reports.ts strips the report from the output.
-c3x_report_created() { printf '\036created=%s/%s\036' "$c3x_reached" "$1" >&2; }
+# created-directory-reports.ts sets $c3x_report_token, and strips the report from the output.
+c3x_report_created() { [ -z "${c3x_report_token-}" ] || printf '\036created=%s/%s\036' "$c3x_report_token$c3x_reached" "$1" >&2; }
 
 # c3x_remove_created
 # Removes the directories that c3x_cd_create created, from the innermost one upwards, as long as they are empty. Always succeeds.

@@ -15,7 +15,6 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
-import { takeCreatedDirectories } from "./created-directory-reports.ts";
 import { enterParent, walkFunctions } from "./safe-walk.ts";
 
 const enterDirectory = (path: string): Script =>
@@ -54,8 +53,7 @@ c3x_refuse() { printf 'no: %s' "$1"; exit; }
 ${way}
 printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     const { status, stdout, stderr } = spawnSync(program!, args, { input: text, encoding: "utf8" });
-    const rest = takeCreatedDirectories({ stdout: Buffer.alloc(0), stderr: Buffer.from(stderr) }, new Set());
-    expect({ status, stderr: String(rest.stderr) }).toEqual({ status: 0, stderr: "" });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     return stdout;
   };
 

@@ -12,7 +12,6 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import { takeCreatedDirectories } from "../../../host/shell/walk/created-directory-reports.ts";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
 import { type LinkFacts, type LinkQueryKey, linkQuery } from "./facts.ts";
@@ -47,12 +46,9 @@ describe.each(shells)("with %s", (program, ...args) => {
     const desired = { path: path(settings.name), target: settings.target, force: settings.force ?? null };
     for (const operation of linkKind.operate(desired, readPaths(settings.name)[0]!)) {
       expect(operation.do).toBe("script");
-      const { status, stderr } = takeCreatedDirectories(
-        spawnSync(program!, args, {
-          input: (operation as ScriptOperation).script.text,
-        }),
-        new Set(),
-      );
+      const { status, stderr } = spawnSync(program!, args, {
+        input: (operation as ScriptOperation).script.text,
+      });
       expect({ status, stderr: stderr.toString() }).toEqual({ status: 0, stderr: "" });
     }
   };
@@ -125,12 +121,9 @@ describe.each(shells)("with %s", (program, ...args) => {
     const applyHardLink = (object: ReturnType<typeof desired>, prior?: ReturnType<typeof desired>) => {
       const [operation, ...more] = linkKind.operate(object, found(object), prior);
       expect([operation?.do, more]).toEqual(["script", []]);
-      const { status, stderr } = takeCreatedDirectories(
-        spawnSync(program!, args, {
-          input: (operation as ScriptOperation).script.text,
-        }),
-        new Set(),
-      );
+      const { status, stderr } = spawnSync(program!, args, {
+        input: (operation as ScriptOperation).script.text,
+      });
       expect({ status, stderr: stderr.toString() }).toEqual({ status: 0, stderr: "" });
     };
     const inode = (name: string) => lstatSync(path(name)).ino;
