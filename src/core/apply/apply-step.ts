@@ -190,7 +190,6 @@ export async function buildStepResponse(
     const state = assignRevision(filled, () => revision ?? context.generateRevision());
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
-    recordProvenance(work, applied, data);
     if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, desired));
     const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
     const secrets = await hashAppliedSecrets(
@@ -202,6 +201,7 @@ export async function buildStepResponse(
     );
     const claimed = listExplicitSettings(kind, request.config, getStoredSettings(kind, request), applied);
     const recorded = recordAppliedMembers(work, localRequest, { before: before.found, state }, data);
+    recordProvenance(work, applied, recorded);
     return {
       state,
       private: encodePrivate(kind.schema, {

@@ -138,7 +138,7 @@ export async function mayHaveConverged(work: StepApplyContext, error: unknown): 
 export async function decideOperations(work: StepApplyContext, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = getStoredSettings(kind, request);
-  const prior = stored && withoutSharedMembers(work, stored);
+  const prior = stored && withoutSharedMembers(work, stored, request.shared);
   const removals = getPlannedRemovals(
     context,
     getHostIdentity(session),

@@ -120,7 +120,7 @@ async function removeLocked(
         ? await withIntactFlags(context.hashes, kind, applied, found.facts, data)
         : applied;
     return kind.remove(
-      withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data),
+      withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),
       withDeclaredMembers(scope, prior, found),
       data.holderMade,
       getPlannedRemovals(

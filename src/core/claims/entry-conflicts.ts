@@ -7,19 +7,21 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
-import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
-import { getPathClaims, hasSensitivePath, type PathRequirement } from "../objects/path-conflicts.ts";
+import { hasSensitivePath, type PathRequirement } from "../objects/path-conflicts.ts";
 import { areUnchanged, describeInstance, diagnosticLocation } from "../objects/planned-instance.ts";
 import { type Claimant, type FileEditor, getFileEditors } from "./instance-claims.ts";
 
-type EntryEdit = (content: Buffer) => Buffer;
+/** Returns the content of a file with an entry in effect. */
+export type EntryEdit = (content: Buffer) => Buffer;
 
-const getFileKey = ({ path, host }: PathRequirement): string => `${path} ${host}`;
+/** Returns a key that identifies a file by its resolved path and its host. */
+export const getFileKey = ({ path, host }: PathRequirement): string => `${path} ${host}`;
 
-const emptyFile = Buffer.alloc(0);
+/** The content on which entries and edits are compared. */
+export const emptyFile = Buffer.alloc(0);
 
 /** Returns the content after a step's edit. A refused edit leaves the content unchanged. */
-const applyEdit = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer =>
+export const applyEdit = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer =>
   kind.fileEdit!.apply(object, content) ?? content;
 
 /** Checks whether an entry and an edit still change the file after each of them has been applied twice. */
@@ -75,35 +77,4 @@ export function findEntryConflicts(requirements: readonly PathRequirement[]): re
     }
     return [];
   });
-}
-
-/** Returns the entries that an instance adds to files. An instance that only removes an entry has none. */
-const listEntries = <I extends InstanceObjectIdentity & { readonly address: string }>(instance: I) =>
-  getPathClaims({ ...instance, marks: [], subject: instance }).flatMap((one) => {
-    const edit = one.declared?.edit;
-    return edit && edit(emptyFile).length > 0 ? [{ instance, file: getFileKey(one), edit }] : [];
-  });
-
-/**
- * Returns a function that finds the declared instance which writes the same entry as a removed instance (G4), such as
- * a `line` step with the assignment of a `sysctl` step. Either of the two can be the removed one.
- */
-export function createSharedEntryFinder<I extends InstanceObjectIdentity & { readonly address: string }>(
-  declared: readonly I[],
-): (removed: I) => I | undefined {
-  const entries = groupBy(declared.flatMap(listEntries), ({ file }) => file);
-  const editors = groupBy(declared.flatMap(getFileEditors), ({ file }) => file);
-  const isSame = (entry: EntryEdit, editor: FileEditor<I>): boolean => {
-    const content = applyEdit(editor, emptyFile);
-    return entry(content).equals(content);
-  };
-  return (removed) =>
-    [
-      ...getFileEditors(removed).flatMap((editor) =>
-        (entries.get(editor.file) ?? []).filter(({ edit }) => isSame(edit, editor)),
-      ),
-      ...listEntries(removed).flatMap(({ file, edit }) =>
-        (editors.get(file) ?? []).filter((editor) => isSame(edit, editor)),
-      ),
-    ].at(0)?.instance;
 }

@@ -69,12 +69,27 @@ function listEntryKeys(
   const { fileEdit, pathClaims } = kind;
   const entries = fileEdit
     ? [{ path: fileEdit.getPath(object), edit: (content: Buffer) => fileEdit.apply(object, content) }]
-    : (pathClaims?.(object, names) ?? []);
+    : (pathClaims?.(object, names) ?? []).filter(({ listItems }) => listItems === undefined);
   return entries.flatMap(({ path, edit }) => {
     const text = edit?.(Buffer.alloc(0));
-    return text?.length ? [`entry ${removeExtraSlashes(path)} ${text}`] : [];
+    return text?.length ? [getEntryKey(path, text)] : [];
   });
 }
+
+const getEntryKey = (path: string, text: Buffer): string => `entry ${removeExtraSlashes(path)} ${text}`;
+
+/** Returns the list items of an instance with the keys of their entries. Each item has its own origin. */
+function listItemKeys({ context, session, kind }: ProvenanceScope, object: PlainObject) {
+  if (kind.members === undefined || !context.sharesOwnership) return [];
+  return (kind.pathClaims?.(object, context.names.of(getHostIdentity(session))) ?? []).flatMap(
+    ({ path, listItems }) =>
+      listItems?.().map(({ item, edit }) => ({ item, key: getEntryKey(path, edit(Buffer.alloc(0))) })) ?? [],
+  );
+}
+
+/** Returns the list items of an instance, such as SSH keys, whose entries Conn3x has added for a step of any kind. */
+export const listCreatedItems = (scope: ProvenanceScope, object: PlainObject): readonly string[] =>
+  listItemKeys(scope, object).flatMap(({ item, key }) => (getCreatedKeys(scope).has(key) ? item : []));
 
 /** Returns the key that records that Conn3x gave everything below a claim's key the claim's value. */
 const getRecursiveKey = (key: ClaimKey, value: Claim["value"]): string =>
@@ -104,6 +119,8 @@ export function recordProvenance(scope: ProvenanceScope, object: PlainObject, da
     for (const claim of listOwnedClaims(scope, object))
       if (claim.scope === "recursive") created.add(getRecursiveKey(claim.key, claim.value));
   }
+  for (const { item, key } of listItemKeys(scope, object))
+    if (data.added?.includes(item) ?? data.existedBefore === false) created.add(key);
   if (data.holderMade === true) for (const key of keys.container) created.add(key);
   for (const key of data.parents ?? []) created.add(key);
 }

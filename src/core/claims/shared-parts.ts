@@ -9,6 +9,7 @@ import { findRetentions, type ManagedObject } from "../objects/object-claims.ts"
 import { possibleIdentities } from "../objects/object-identity.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import { indexDeclaredClaims } from "./shared-claims.ts";
+import { indexDeclaredEntries } from "./shared-entries.ts";
 
 /** The parts that one change keeps. */
 export interface KeptParts {
@@ -57,12 +58,13 @@ export function findKeptParts<C>(
   );
   const retentions = moved.length === 0 ? [] : findRetentions(moved, declared);
   const holders = new Map(moved.map((stored, i) => [stored, retentions[i]]));
-  const { listSharedKeys } = indexDeclaredClaims(declared);
+  const indexes = [indexDeclaredClaims(declared), indexDeclaredEntries(declared)];
   return new Map(
     releasing.flatMap(({ change, stored }) => {
       const holder = holders.get(stored);
       const retainedBy = holder?.keeps === "shared" ? holder.retainedBy : undefined;
-      const shared = { isWhole: retainedBy !== undefined, keys: listSharedKeys(stored) };
+      const keys = indexes.flatMap((index) => index.listSharedKeys(stored));
+      const shared = { isWhole: retainedBy !== undefined, keys };
       return shared.isWhole || shared.keys.length > 0 ? [[change, { shared, retainedBy }] as const] : [];
     }),
   );

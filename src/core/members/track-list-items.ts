@@ -7,9 +7,10 @@
  */
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { listSharedNames, type SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { isSameSet } from "../../resources/framework/string-sets.ts";
+import { isSameSet, subtractStrings } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -17,6 +18,7 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
+import { listCreatedItems } from "../claims/provenance.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -108,8 +110,18 @@ const isShared = (scope: ListItemTrackingScope, prior: PlainObject, member: stri
  * Removes the list items that another step also declares from the prior state, so that an update does not delete them
  * from the host.
  */
-export function withoutSharedMembers(scope: ListItemTrackingScope, prior: PlainObject): PlainObject {
-  return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
+export function withoutSharedMembers(
+  scope: ListItemTrackingScope,
+  prior: PlainObject,
+  shared: SharedParts | undefined,
+): PlainObject {
+  const kept = listSharedNames(shared, "item");
+  return (
+    scope.kind.members?.filter(
+      prior,
+      (member) => !kept.includes(member) && !isShared(scope, prior, member),
+    ) ?? prior
+  );
 }
 
 /**
@@ -135,11 +147,13 @@ export function withRemovableMembers(
   scope: ListItemTrackingScope,
   prior: PlainObject,
   data: PrivateData,
+  shared?: SharedParts,
 ): PlainObject {
   const { members } = scope.kind;
   if (members === undefined) return prior;
   const declared = members.declared(prior);
-  const candidates = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
+  const owned = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
+  const candidates = subtractStrings(owned, listSharedNames(shared, "item"));
   const isUnshared = (member: string) =>
     getRegistry(scope)
       .otherLists(String(prior.revision), member)
@@ -184,10 +198,12 @@ export function recordAppliedMembers(
     isNull(prior) &&
     !scope.context.sharesOwnership &&
     registry.otherLists(String(object.revision), member).some((list) => isSameSet(list, members));
+  const created = listCreatedItems(scope, object);
   const added = members.filter(
     (member) =>
       !existing.includes(member) ||
       recorded.includes(member) ||
+      created.includes(member) ||
       (registry.added.has(member) && !isSameObject(member)) ||
       (data.existedBefore === false && isOriginUnknown(member)),
   );

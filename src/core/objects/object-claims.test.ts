@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
@@ -82,3 +82,27 @@ test.each([
     ]);
   },
 );
+
+describe("a list of authorized keys", () => {
+  const [first, second] = ["h", "i"].map(
+    (last) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGU${last}`,
+  ) as [string, string];
+  const list = (address: string, ...keys: string[]) =>
+    managed("authorized_key", address, { user: "kim", path: null, key: keys.join("\n") });
+  const line = (address: string, key: string) =>
+    managed("line", address, { path: "/home/kim/.ssh/authorized_keys", line: key, regexp: null });
+
+  test.each<[string, ManagedObject, readonly ManagedObject[], string | undefined]>([
+    ["stays if a longer list has its key", list("old", first), [list("a", first, second)], "a"],
+    [
+      "stays if two steps have its keys",
+      list("old", first, second),
+      [line("a", first), list("b", second)],
+      "a",
+    ],
+    ["is removed if one key is not shared", list("old", first, second), [line("a", first)], undefined],
+    ["keeps the key of a removed line", line("old", second), [list("a", first, second)], "a"],
+  ])("%s", (_, removed, declared, holder) => {
+    expect(findRetentions([removed], declared)[0]?.retainedBy).toBe(holder);
+  });
+});

@@ -17,8 +17,8 @@ import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { createSharedEditFinder } from "../claims/edit-conflicts.ts";
-import { createSharedEntryFinder } from "../claims/entry-conflicts.ts";
 import { indexDeclaredClaims } from "../claims/shared-claims.ts";
+import { indexDeclaredEntries } from "../claims/shared-entries.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { removalDeletesData } from "./data-loss-warning.ts";
 import { type InstanceObjectIdentity, possibleIdentities } from "./object-identity.ts";
@@ -86,10 +86,8 @@ export function findRetentions(
   const claims = new ManagedObjectRegistry();
   for (const object of declared) claims.declare(object);
   const { findHolder } = indexDeclaredClaims(declared);
-  const [findSharedEdit, findSharedEntry] = [
-    createSharedEditFinder(declared),
-    createSharedEntryFinder(declared),
-  ];
+  const findSharedEdit = createSharedEditFinder(declared);
+  const { findHolder: findSharedEntry } = indexDeclaredEntries(declared);
   return removed.map((object) => {
     const holders = claims
       .remove(object)

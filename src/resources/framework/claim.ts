@@ -48,6 +48,11 @@ export interface PathClaim extends Pick<Occupant, "leadsTo"> {
   readonly fileType?: Occupant["fileType"];
   /** Returns the content of the file with the step's entry in effect. It must not change a content that is up to date. */
   readonly edit?: (content: Buffer) => Buffer;
+  /**
+   * Returns a separate edit for each list item that the step adds, under the name that `occupies.members` gives it. Other
+   * steps can then share single items.
+   */
+  readonly listItems?: () => readonly { readonly item: string; readonly edit: (content: Buffer) => Buffer }[];
   /** See {@link Claim.setting}. */
   readonly setting: string;
 }
@@ -56,7 +61,7 @@ export interface PathClaim extends Pick<Occupant, "leadsTo"> {
 export interface SharedParts {
   /** Whether an update moves the step to another object while another step declares the previous one. */
   readonly isWhole: boolean;
-  /** The keys that other steps claim at or below the keys of the step's previous claims. */
+  /** The keys that other steps claim at or below the keys of the step's previous claims, and its shared list items. */
   readonly keys: readonly ClaimKey[];
 }
 

@@ -2,14 +2,17 @@
 import {
   type Claim,
   hasUnknown,
+  joinLines,
   type PathClaim,
   type Planned,
   type RealNames,
+  splitLines,
 } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint } from "../shared/openssh/public-key.ts";
 import { claimSshFileEntry } from "../shared/openssh/ssh-file.ts";
 import { editKeys, parseDeclaredKeys } from "./edit.ts";
 import { getKeyFileId, locateKeyFile } from "./facts.ts";
+import { formatMemberName } from "./key-tracking.ts";
 import type { AuthorizedKeySettings } from "./schema.ts";
 
 const isKnown = ({ options, state, exclusive }: Planned<AuthorizedKeySettings>): boolean =>
@@ -39,10 +42,18 @@ export function claimKeys(settings: Planned<AuthorizedKeySettings>): readonly Cl
 }
 
 /** Returns the step's edit of its key file, for the comparison with steps that write or edit that file. */
-export const claimKeyFile = (
+export function claimKeyFile(
   settings: Planned<AuthorizedKeySettings>,
   realNames: RealNames | undefined,
-): readonly PathClaim[] =>
-  isKnown(settings)
-    ? [claimSshFileEntry(locateKeyFile(settings), realNames, "key", (lines) => editKeys(lines, settings))]
-    : [];
+): readonly PathClaim[] {
+  if (!isKnown(settings)) return [];
+  const listItems = () =>
+    (settings.state === "absent" ? [] : parseDeclaredKeys(settings)).map((key) => ({
+      item: formatMemberName(settings, key),
+      edit: (content: Buffer) => joinLines(editKeys(splitLines(content), { key: formatKeyLine(key) })),
+    }));
+  const entry = claimSshFileEntry(locateKeyFile(settings), realNames, "key", (lines) =>
+    editKeys(lines, settings),
+  );
+  return [{ ...entry, listItems }];
+}

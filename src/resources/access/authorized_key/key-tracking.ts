@@ -10,7 +10,8 @@ import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts"
 import { getKeyFileId, type UserAuthorizedKeysFiles } from "./facts.ts";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
-const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
+/** Returns the name under which one key of a step is tracked. */
+export const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
   `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
 
 /** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
