@@ -16,6 +16,7 @@ import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
+import { findOverrideConflicts } from "./override-conflicts.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import { resolvePlannedLinks } from "./planned-symlinks.ts";
@@ -63,7 +64,8 @@ export function createConflictIndex(): ObjectConflictDetector {
 
 /**
  * Returns two sets of index keys for an instance: `known` to store it under, and `lookupKeys` to find instances that may
- * conflict with it. A key stands for an object, a path, or a host that has a purged, copied or recursively managed directory.
+ * conflict with it. A key stands for an object, a path, or a host that has a drop-in file or a purged, copied or
+ * recursively managed directory.
  */
 function indexKeys(instance: PlannedInstance): {
   readonly known: readonly string[];
@@ -72,7 +74,7 @@ function indexKeys(instance: PlannedInstance): {
   const claims = getPathClaims(instance);
   const searches =
     traversesDirectory(instance) ||
-    claims.some(({ entries, grants }) => entries !== undefined || grants?.recurses);
+    claims.some(({ entries, grants, isOverriddenBy }) => entries || isOverriddenBy || grants?.recurses);
   const hosts = [...new Set(claims.map(({ host }) => host))];
   const objects = [...getIdentities(instance), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
   const declared = getClaimIndexKeys(instance);
@@ -136,5 +138,10 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.
   return direct.length > 0
     ? direct
-    : [...findClaimConflicts(instances), ...findEditConflicts(instances), ...findEntryConflicts(claims)];
+    : [
+        ...findClaimConflicts(instances),
+        ...findEditConflicts(instances),
+        ...findEntryConflicts(claims),
+        ...findOverrideConflicts(claims),
+      ];
 }

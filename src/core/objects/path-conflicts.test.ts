@@ -260,3 +260,18 @@ describe("a file whose whole content a step writes", () => {
     expect(findContentConflicts(instances.flatMap(getPathClaims))).toEqual([]);
   });
 });
+
+test.each<[string, string, PlainObject, boolean]>([
+  ["00-a.conf", "maxauthtries=7\n", {}, true],
+  ["00-a.conf", "MaxAuthTries 4\nMaxAuthTries 7\n", {}, false],
+  ["00-a.conf", "Match User kim\nMaxAuthTries 7\n", {}, false],
+  ["00-a.conf", "MaxAuthTries 7\n", { match: "User kim" }, false],
+  ["00-a.conf.old", "MaxAuthTries 7\n", {}, false],
+  ["50-a.conf", "MaxAuthTries 7\n", {}, false],
+])("decides whether %s with %j overrides an sshd step with %j: %s", (name, content, more, isRejected) => {
+  const conflicts = findConflicts([
+    file({ path: `/etc/ssh/sshd_config.d/${name}`, content }),
+    plannedInstance("sshd", "s", { name: "one", settings: { MaxAuthTries: "4" }, ...more }),
+  ]);
+  expect(conflicts.map(({ code }) => code)).toEqual(isRejected ? ["conflicting-claims"] : []);
+});

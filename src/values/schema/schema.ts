@@ -190,6 +190,11 @@ export interface Occupant<N extends string = string> {
    */
   readonly edits?: (content: Uint8Array) => boolean;
   /**
+   * Defined for a drop-in file. Returns whether another file in the same directory, with the given name and content,
+   * overrides one of its settings with a different value.
+   */
+  readonly isOverriddenBy?: (name: string, content: Uint8Array) => boolean;
+  /**
    * Defined for steps that only change a file's metadata. Lists the settings, such as `mode`, that must not conflict
    * with the step that creates the file.
    */

@@ -52,7 +52,8 @@ const parseFileOptions = (files: SshdConfigLinesByPath, file: string): readonly 
     return option ? [{ ...option, file, line: i + 1 }] : [];
   });
 
-function takeUntilMatchBlock(options: readonly SshdOptionWithLocation[]): readonly SshdOptionWithLocation[] {
+/** Returns the options of a file that apply to all connections. */
+export function takeUntilMatchBlock<O extends OpensshOption>(options: readonly O[]): readonly O[] {
   const match = options.findIndex(({ keyword }) => keyword === "match");
   return match < 0 ? options : options.slice(0, match);
 }

@@ -21,9 +21,8 @@ import {
   readFailureRefusal,
   subtractStrings,
   unconfirmedChangeLock,
-  wholeFile,
 } from "../../framework/index.ts";
-import { claimKeywords } from "./claims.ts";
+import { claimKeywords, occupyDropIn } from "./claims.ts";
 import {
   collectGlobalOptions,
   getDropInPath,
@@ -61,7 +60,7 @@ export const sshdKind = defineStep({
   settings: sshdSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
+    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: occupyDropIn }],
     lock: unconfirmedChangeLock,
     // Expose the configured SSH ports to later firewall steps, so that their lockout checks test the new ports instead
     // of the current one.
