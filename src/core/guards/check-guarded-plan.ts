@@ -25,6 +25,7 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { warnAboutUnconfirmedChange } from "./abandoned-change.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
 import { accessWarning, invalidContentError, listFindings } from "./guard-diagnostics.ts";
 import { hasOwnPrediction } from "./kind-safeguards.ts";
@@ -135,7 +136,8 @@ async function checkOnHost(
     context.plannedChanges.hasOthers(getHostIdentity(session), `${kind.type} ${JSON.stringify(object.id)}`);
   // A step that is refused now can only be applied if an earlier step removes the cause.
   const isRefused = operations?.some((one) => one.do === "refuse") === true;
-  if (operations?.length === 0 || (isRefused && !hasOthers)) return nothingToReport;
+  if (isRefused && !hasOthers) return nothingToReport;
+  if (operations?.length === 0) return { diagnostics: await warnAboutUnconfirmedChange(session) };
   const change = await findGuardedChange(step, object, operations);
   if (change === undefined) return nothingToReport;
   // The operations of a later edit depend on the delivered content, so the edited result cannot be rehearsed.
