@@ -1,5 +1,6 @@
 /** @module Runs one story on a lab host and checks the guarantees after each event. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { checkEffect } from "./oracle/check-effect.ts";
 import { checkManualFilesSurvive, checkPlanIsComplete } from "./oracle/check-plan.ts";
@@ -36,7 +37,12 @@ const failingStep: Step = { name: "failing", kind: "command", settings: { run: "
 /** A script that waits for up to five seconds until the processes of a killed run have ended on the host. */
 const awaitLogout = "for i in $(seq 100); do pgrep -u deploy >/dev/null || break; sleep 0.05; done";
 
-const lockoutWarning = /^Warning: (Change removes access|Invalid system configuration)/m;
+/** Matches the warnings that announce a rollback, or state that the plan cannot rule one out. */
+const lockoutWarning =
+  /^Warning: (Change removes access|Invalid system configuration|Host has an unconfirmed change)/m;
+
+/** The time within which a host must roll back the lockout of a killed run. The product's timer takes 40 seconds. */
+const rollbackMilliseconds = 90_000;
 
 /** No login reads the files in this directory, so changing them needs no new login. */
 const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
@@ -140,8 +146,22 @@ class StoryRun {
       const hasChanged = async () => !isDeepStrictEqual(await inspector.changes(), before);
       await this.product.runAndKill(["apply", "saved.plan"], hasChanged);
       await host.exec(awaitLogout);
+      if (lockoutWarning.test(this.output)) await this.awaitRollback(plan);
     } else await this.run("apply", "saved.plan");
     await this.observe();
+  }
+
+  /** Waits until a login succeeds, because only the host's timer can undo the lockout of a killed run (G5). */
+  private async awaitRollback(plan: readonly PlannedChange[]): Promise<void> {
+    const deadline = Date.now() + rollbackMilliseconds;
+    while (!(await this.stage.canLogIn())) {
+      if (Date.now() > deadline)
+        throw new Violation(
+          "G5 the lockout of a killed run is not rolled back",
+          plan.filter(modifiesHost).map(getKind),
+        );
+      await setTimeout(5000);
+    }
   }
 
   /**
