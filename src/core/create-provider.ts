@@ -30,6 +30,7 @@ import type { ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./pr
 import { createProviderSettings, type ProviderContext } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
+import { listDeliveredFiles } from "./read/list-delivered-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
 import { readResource } from "./read/read-resource.ts";
@@ -212,6 +213,7 @@ export function createProvider({
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },
+    listDeliveredFiles: (type, planned) => listDeliveredFiles(context, getKind(type), planned),
     async applyResource(request) {
       const finish = prepareApply(request);
       return finish(await applyResource(context, request));

@@ -339,6 +339,13 @@ export interface Provider {
    * An unreadable object counts as missing.
    */
   findExistingObject(request: ObjectExistsRequest): Promise<ObjectExistsResponse>;
+  /**
+   * Lists the files of a planned step whose settings do not name them, such as an `archive`, relative to its `path`.
+   * The result is undefined if only the apply can determine them. It is only used to detect conflicts.
+   */
+  readonly listDeliveredFiles?:
+    | ((type: string, planned: Value) => Promise<ReadonlySet<string> | undefined>)
+    | undefined;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
   readonly stepBatches?: StepBatchProviderMethods;

@@ -86,17 +86,18 @@ export const findContentConflicts = (claims: readonly PathRequirement[]): readon
       ({ whole, instance }) => whole !== undefined && instance.type.name !== writer?.instance.type.name,
     );
     if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
-    const text = writer?.whole?.text;
-    const editor =
-      writer &&
-      here.find(
-        (other) =>
-          !(other.declared && areUnchanged(writer.instance, other.instance)) &&
-          other.edits?.(text ?? new Uint8Array()) &&
-          !isKeptEdit(writer, other),
-      );
-    return writer === undefined || editor === undefined ? [] : [overwrittenEditError(writer, editor)];
+    // Several steps can share the file, and each of them must keep the edits.
+    for (const sharer of here.filter(({ whole }) => whole !== undefined)) {
+      const editor = here.find((other) => overwritesEdit(sharer, other));
+      if (editor !== undefined) return [overwrittenEditError(sharer, editor)];
+    }
+    return [];
   });
+
+const overwritesEdit = (writer: PathRequirement, other: PathRequirement): boolean =>
+  !(other.declared && areUnchanged(writer.instance, other.instance)) &&
+  other.edits?.(writer.whole?.text ?? new Uint8Array()) === true &&
+  !isKeptEdit(writer, other);
 
 /** Checks whether a delivering step applies the edit of another step itself. Returns true if that is not known yet. */
 export function isKeptEdit(writer: PathRequirement, { amends, instance, written }: PathRequirement): boolean {

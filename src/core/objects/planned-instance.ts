@@ -46,6 +46,8 @@ export interface PlannedInstance {
   readonly wanted?: ReadonlySet<string>;
   /** See `PlanResponse.editedContent`. */
   readonly editedContent?: Buffer | undefined;
+  /** See `Provider.listDeliveredFiles`. It is only set if another instance may replace one of the files. */
+  readonly deliveredFiles?: ReadonlySet<string> | undefined;
 }
 
 /**

@@ -3,7 +3,7 @@
  * dependency order and assembles the result.
  */
 
-import { findConflicts } from "../../core/index.ts";
+import { findConflicts, withDeliveredFiles } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -77,7 +77,8 @@ export async function buildPlan(
   const ending = deletes.map(({ subject }) => subject);
   if (mode === "normal") problems.reportAll(checkMissingHosts(loaded.configuration, ending));
   const staying = [...planning.planned.values()].flat();
-  problems.reportAll([...findConflicts(staying), ...findDuplicateHosts(staying)]);
+  const listed = await withDeliveredFiles(staying, options.provider);
+  problems.reportAll([...findConflicts(listed), ...findDuplicateHosts(staying)]);
   const outputs = planOutputsForMode(planning, problems);
   const hostSchedules = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
   if (problems.failed) return undefined;

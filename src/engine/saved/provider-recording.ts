@@ -137,6 +137,8 @@ export function createReplayingProvider(
   );
   return {
     ...provider,
+    // A plan is only saved if it has no conflicts.
+    listDeliveredFiles: undefined,
     async readResource(request) {
       const answer = known.get(`read ${readKey(request)}`);
       if (answer !== undefined) return deserializeReadResponse(answer as SerializedReadResponse);

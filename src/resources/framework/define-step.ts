@@ -201,7 +201,9 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
       ((facts, object, wasCreated) =>
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
     delivery: delivery && {
-      ...delivery,
+      getHash: delivery.getHash,
+      withHash: delivery.withHash,
+      listFiles: (request) => delivery.listFiles?.({ ...request, ...requests.object(request.settings) }),
       getDesiredHash: (request) =>
         delivery.getDesiredHash({ ...request, ...requests.object(request.settings) }),
     },

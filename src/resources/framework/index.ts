@@ -218,6 +218,7 @@ export * from "./toolkit.ts";
 export {
   type DeliveryHooks,
   type EditStatus,
+  type FileListing,
   findOutdatedFiles,
   laterEdits,
   describeLaterEdits,

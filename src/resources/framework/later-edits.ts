@@ -5,6 +5,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import type { Script } from "../../host/shell/script.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { parseJson } from "../../values/json/json.ts";
@@ -86,6 +87,14 @@ export function describeLaterEdits(
 /** The status of a file that is exactly as its edits left it. It is `outdated` if the file must be delivered again. */
 export type EditStatus = "current" | "outdated";
 
+/** A query that lists the files of a delivering step. If the script fails, the files are unknown. */
+export interface FileListing {
+  /** A script that prints one entry per line. */
+  readonly script: Script;
+  /** Converts the entries to the names of the delivered files. By default, the entries are those names. */
+  readonly select?: (entries: readonly string[]) => readonly string[];
+}
+
 /**
  * The hooks of a kind that delivers files that later steps may edit. A name is a path relative to the `path` of the
  * step. It is empty if the step delivers a single file. A hash is the SHA-256 of the content, or any other string that
@@ -111,4 +120,9 @@ export interface DeliveryHooks<O, F> {
     /** It is undefined unless the file is exactly as its edits left it. */
     readonly status: EditStatus | undefined;
   }) => F;
+  /**
+   * Returns the query that lists the files of the planned step, or undefined if only the apply can determine them. Define
+   * it together with `Occupant.restores`. The plan calls it if another step may replace one of the files.
+   */
+  readonly listFiles?: (request: { readonly settings: O; readonly facts: F }) => FileListing | undefined;
 }

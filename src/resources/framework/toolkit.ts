@@ -275,6 +275,7 @@ export { isBinary } from "../../diagnostics/terminal-text.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
 export { type Difference, describeEach, excerpt } from "./drift-descriptions.ts";
 export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";
+export { compileFnmatch } from "../../lang/regexp/glob.ts";
 export {
   checkGlob,
   checkRegexp,

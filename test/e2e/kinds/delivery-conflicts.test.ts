@@ -22,7 +22,6 @@ describeLab("conflicts with delivered files", () => {
     ["archive", "tree", ["exhaustive"]],
     ["archive", "absent", ["exhaustive"]],
     ["archive", "neighbour", ["exhaustive"]],
-    ["git", "fragments", ["exhaustive"]],
   ] as const)
     test(`compares ${deliverer} with ${rival} before it restores a file`, { tags: [...tags] }, async () => {
       const [host, root] = [lab.hosts[0]!, `/srv/${deliverer}-${rival}`];
@@ -40,11 +39,25 @@ describeLab("conflicts with delivered files", () => {
       expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
         { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
       ]);
-      if (deliverer !== "git") return;
-      const circuit = join(directory, "main.circuit.hcl");
-      writeFileSync(circuit, readFileSync(circuit, "utf8").replace('"discard"', '"keep"'));
-      await converge(directory);
     });
+
+  test("rejects a step that replaces a file of a local repository before the first apply", {
+    tags: ["exhaustive"],
+  }, async () => {
+    const root = "/srv/git-fragments";
+    const { directory } = createCircuitFixture(
+      lab,
+      `step "deliver" {\n${deliverers.git(root)}\n}\nstep "rival" {\n${rivals.fragments(root)}\n}`,
+    );
+    await publish(lab.hosts[0]!, directory, root, "a=1\n");
+    writeFileSync(join(directory, "site/app.conf"), "a=22\n");
+    expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+      { code: "conflicting-file-contents", detail: expect.stringContaining(`delivers ${root}/app.conf`) },
+    ]);
+    const circuit = join(directory, "main.circuit.hcl");
+    writeFileSync(circuit, readFileSync(circuit, "utf8").replace('"discard"', '"keep"'));
+    await converge(directory);
+  });
 
   test.for([
     ["0640", "rw", ["conflicting-path-attributes"]],

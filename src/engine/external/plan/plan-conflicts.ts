@@ -2,7 +2,12 @@
  * @module Finds instances in an external engine's plan that would undo each other's changes. External engines cannot
  * detect that two instances manage the same object on a host.
  */
-import { findConflicts, type PlannedInstance, providerSchema } from "../../../core/index.ts";
+import {
+  findConflicts,
+  type PlannedInstance,
+  providerSchema,
+  withDeliveredFiles,
+} from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
@@ -15,12 +20,14 @@ import { getResourceAddress } from "./instance-identities.ts";
  * Returns an error for each object on a host, such as a file, that several resource instances configure in conflicting
  * ways.
  */
-export const findPlanConflicts = (
+export const findPlanConflicts = async (
   changes: readonly PlannedChange[],
   log: ProviderSideChannel,
   loaded: Pick<LoadedConfiguration, "resources">,
-): readonly Diagnostic[] =>
-  findConflicts(changes.flatMap((change) => toPlannedInstances(change, log, loaded)));
+): Promise<readonly Diagnostic[]> => {
+  const instances = changes.flatMap((change) => toPlannedInstances(change, log, loaded));
+  return findConflicts(await withDeliveredFiles(instances, log));
+};
 
 function toPlannedInstances(
   change: PlannedChange,

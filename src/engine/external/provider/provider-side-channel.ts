@@ -57,6 +57,8 @@ export interface ProviderSideChannel {
   wasUnread(type: string, object: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
   retryRead(change: PlannedChange): Promise<ReadResponse> | undefined;
+  /** Calls `Provider.listDeliveredFiles`. Returns undefined if no instance was planned in this process. */
+  readonly listDeliveredFiles: NonNullable<Provider["listDeliveredFiles"]>;
   /** Checks whether OpenTofu or Terraform tried to refresh a resource instance, even if the read failed. */
   wasRead(type: string, stored: Value): boolean;
   /**
@@ -169,6 +171,7 @@ export function createProviderLog(
   const realNames = new Map<string, RealNames>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
+  let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
   const serializeEntries = () => {
@@ -191,6 +194,7 @@ export function createProviderLog(
   for (const { prior, planned, decision } of saved.decisions)
     addEntry(prior, { planned, decision: deserializeDecision(decision) });
   return {
+    listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
     watch: (provider) => ({
       ...provider,
       async readResource(request) {
@@ -211,6 +215,7 @@ export function createProviderLog(
         return response;
       },
       async planResource(request) {
+        planner = provider;
         const response = await provider.planResource(request);
         const prior = objectKey(request.type, request.prior);
         const schema = provider.schema.resources.get(request.type);

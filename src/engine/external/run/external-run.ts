@@ -100,7 +100,7 @@ async function planInSession(
   if (showProblems !== undefined) return createRunWithoutPlan([...diagnostics, ...showProblems], session);
   const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
   const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
-  const { plan, taken, refusals } = checkAndNarrowPlan(fullPlan, selection, options, known.loaded, log);
+  const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known.loaded, log);
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
   const inventory = selection.inventory ?? (await loadEngineInventory(engine, loaded, options));
@@ -126,7 +126,7 @@ async function planInSession(
  * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains only the selected
  *   changes. `taken` contains everything that OpenTofu planned, and is used to split the apply into host batches.
  */
-function checkAndNarrowPlan(
+async function checkAndNarrowPlan(
   fullPlan: Plan,
   { targets, fullPlan: everything }: ResolvedTargetSelection,
   options: ExternalRunOptions,
@@ -139,7 +139,7 @@ function checkAndNarrowPlan(
   const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
   const refusals = [
     ...(fullPlan.mode === "normal" ? checkMissingHosts(options.configuration, fullPlan.changes) : []),
-    ...findPlanConflicts(changes, log, loaded),
+    ...(await findPlanConflicts(changes, log, loaded)),
     ...checkUnselectedRemovals(fullPlan, everything),
     ...checkReplaceAddresses(options.replace ?? [], stored),
   ];

@@ -41,6 +41,7 @@ import { fetchAdvice, parseDigest } from "../download/fetch.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { archiveDelivery } from "./delivery.ts";
 import { installArchive, listModifiedFiles, uninstallArchive, uploadPath } from "./install.ts";
+import { listArchiveFiles } from "./list-files.ts";
 import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
 import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings } from "./schema.ts";
 
@@ -136,7 +137,7 @@ export const archiveKind = defineStep({
       return { path, name };
     },
   },
-  delivery: archiveDelivery,
+  delivery: { ...archiveDelivery, listFiles: ({ settings, facts }) => listArchiveFiles(settings, facts) },
   display: {
     hidden: ["later_edits"],
     details: ({ before, after }) => [

@@ -74,6 +74,12 @@ ${squattingCheckFunctions}
 c3x_squatted_reason=${squattedReason("owner")}
 ${raw(mergeLibrary)}`;
 
+/** Returns a script that exits with an error if another user can modify an archive on the host. */
+export const requireTrustedSource = (path: string): Script => script`if [ "$c3x_euid" = 0 ]; then
+${requireTrustedContent(path, "can be modified by other users, who could then control the files that root extracts. Set checksum, or move it to a directory that only root can write to")}
+else (${trustChecks}
+c3x_require_trusted ${path}) || c3x_fail 'To extract a file that another user can modify, set checksum.'; fi`;
+
 /** Returns a script that downloads or copies the archive to `./archive` and verifies it. */
 function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const file = raw("archive");
@@ -84,10 +90,7 @@ function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Scri
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
       : script`${printPinnedFile(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable regular file`}`;
   if (path !== null && checksum === null)
-    return script`if [ "$c3x_euid" = 0 ]; then
-${requireTrustedContent(path, "can be modified by other users, who could then control the files that root extracts. Set checksum, or move it to a directory that only root can write to")}
-else (${trustChecks}
-c3x_require_trusted ${path}) || c3x_fail 'To extract a file that another user can modify, set checksum.'; fi
+    return script`${requireTrustedSource(path)}
 ${copy}`;
   return script`${copy}
 ${verifyChecksum(checksum, file)}`;

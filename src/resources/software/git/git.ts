@@ -66,6 +66,7 @@ import { checkOut } from "./check-out.ts";
 import { gitDelivery, listEditedFiles, restoreEditedFiles } from "./delivery.ts";
 import { type GitCheckoutStatus, type GitFacts, gitEnvironment, gitFacts, gitTrustChecks } from "./facts.ts";
 import isDisposableScript from "./is-disposable.sh";
+import { listCheckoutFiles } from "./list-files.ts";
 import { remoteReferences, warnOfMovedRef } from "./remote.ts";
 import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
@@ -131,7 +132,7 @@ export const gitKind = defineStep({
   delete: deleteCheckout,
   removal: { dataLoss: { location: "the checkout" }, describe: describeRemoval },
   import: pathImport,
-  delivery: gitDelivery,
+  delivery: { ...gitDelivery, listFiles: ({ settings, facts }) => listCheckoutFiles(settings, facts) },
   display: {
     hidden: ["later_edits"],
     details: ({ before, after }) => describeChanges(before, after),

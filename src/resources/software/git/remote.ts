@@ -6,6 +6,7 @@ import {
   type FollowUpHooks,
   isPlanRead,
   lines,
+  type Planned,
   type Problems,
   type ReadRequest,
   ResponseError,
@@ -32,28 +33,47 @@ case $listed in *${`\trefs/heads/${branch}`}*) ;; *) printf '%s\n' ${`the branch
 printf '%s\n' "$listed"`;
 
 /**
+ * Returns a script that runs a query as the owner of the checkout, inside the checkout if it exists. It first verifies
+ * that no other user can modify the checkout or a repository on the host.
+ *
+ * @param limit a script that sets `c3x_limit`
+ */
+export function queryAsOwner(
+  settings: Pick<Planned<GitSettings>, "path" | "owner" | "ssh_key_file">,
+  { checkout }: GitFacts,
+  url: string,
+  query: Script,
+  limit = raw(""),
+): Script {
+  const requireTrust = script`${gitTrustChecks}
+${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
+c3x_require_trusted_url ${url} || exit`;
+  return lines([
+    checkout === undefined
+      ? script`${asOwnerFunctions}
+cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
+[ "$(id -u)" = 0 ] || c3x_user=`
+      : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
+    script`${limit}c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, query]).text}`,
+  ]);
+}
+
+/**
  * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch or tag, whereas a plan reads
  * all of them to validate `ref`. So does an apply if an existing checkout may already be at `ref`. Failures are then
  * ignored, because an earlier step may set up access, and the checkout script reports them otherwise.
  */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
-  buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
+  buildProbe({ facts, settings, purpose }) {
+    const { hasGit, checkout } = facts;
     const url = definiteValue(settings.url);
     const ref = definiteValue(settings.ref);
     const branch = definiteValue(settings.branch);
     if (!hasGit || url === undefined) return undefined;
-    const requireTrust = script`${gitTrustChecks}
-${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
-c3x_require_trusted_url ${url} || exit`;
-    const list = (names: readonly string[], limit = raw("")) =>
-      lines([
-        checkout === undefined
-          ? script`${asOwnerFunctions}
-cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
-[ "$(id -u)" = 0 ] || c3x_user=`
-          : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
-        script`${limit}c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, allowRootOwnedRepository(url), script`git ls-remote --symref \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
-      ]);
+    const list = (names: readonly string[], limit?: Script) => {
+      const query = script`git ls-remote --symref \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`;
+      return queryAsOwner(settings, facts, url, lines([allowRootOwnedRepository(url), query]), limit);
+    };
     if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
       return {
         type: "slow",

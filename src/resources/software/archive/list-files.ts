@@ -1,0 +1,70 @@
+/** @module Lists the files that an `archive` step delivers, without extracting them. */
+import {
+  compileFnmatch,
+  definiteValue,
+  type FileListing,
+  hasUnknown,
+  knownStrings,
+  type Planned,
+  programCheckFunctions,
+  raw,
+  script,
+  walkFunctions,
+} from "../../framework/index.ts";
+import { verifyChecksum } from "../download/fetch.ts";
+import { requireTrustedSource } from "./install.ts";
+import { type ArchiveFacts, parseEntryRule } from "./manifest.ts";
+import type { ArchiveSettings } from "./schema.ts";
+
+/** An awk program that prints the files in a manifest, relative to `$c3x_root`. */
+const printFilesProgram = `${parseEntryRule}
+part[2] !~ /^4/ && index(path, ENVIRON["c3x_root"]) == 1 { print substr(path, length(ENVIRON["c3x_root"]) + 1) }`;
+
+/**
+ * Returns the query that lists the files, from the manifest if the planned archive is already extracted, and otherwise
+ * from `host_source`. Returns undefined for an archive that only the apply transfers to the host.
+ */
+export function listArchiveFiles(
+  settings: Planned<ArchiveSettings>,
+  { manifest, fingerprint, differing }: ArchiveFacts,
+): FileListing | undefined {
+  if (hasUnknown(settings.fingerprint)) return undefined;
+  const source = definiteValue(settings.host_source);
+  if (fingerprint === settings.fingerprint && !differing.some((path) => path === source))
+    return {
+      script: script`cd -P -- ${settings.path} && c3x_root=\${PWD%/}/ awk ${printFilesProgram} ${manifest}`,
+    };
+  if (source === undefined) return undefined;
+  // A file with another checksum is not the planned archive. An earlier step may still replace it.
+  const checksum = definiteValue(settings.checksum);
+  return {
+    script: script`${programCheckFunctions}
+${walkFunctions}
+archive=${source}
+[ -f "$archive" ] || exit
+${checksum === undefined ? requireTrustedSource(source) : verifyChecksum(checksum, raw('"$archive"'))}
+unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
+export LC_ALL=C.UTF-8
+if [ "$(od -An -tx1 -N2 "$archive" | tr -d ' \n')" = 504b ]; then unzip -Z -1 "$archive"; else tar -tf "$archive"; fi`,
+    select: (entries) => selectExtractedFiles(settings, entries),
+  };
+}
+
+/** Applies `strip`, `include` and `exclude` to the entries of an archive as `extract.ts` does, and omits directories. */
+export function selectExtractedFiles(
+  settings: Pick<Planned<ArchiveSettings>, "strip" | "include" | "exclude">,
+  entries: readonly string[],
+): readonly string[] {
+  const compile = (patterns: readonly string[]) =>
+    patterns.flatMap((pattern) => [compileFnmatch(pattern), compileFnmatch(`${pattern}/*`)]);
+  const [include, exclude] = [
+    compile(knownStrings(settings.include)),
+    compile(knownStrings(settings.exclude)),
+  ];
+  return entries
+    .filter((entry) => !entry.endsWith("/"))
+    .map((entry) => entry.split("/").filter((part) => part !== "" && part !== "."))
+    .map((parts) => parts.slice(definiteValue(settings.strip) ?? 0).join("/"))
+    .filter((name) => name !== "" && !exclude.some((matches) => matches(name)))
+    .filter((name) => include.length === 0 || include.some((matches) => matches(name)));
+}
