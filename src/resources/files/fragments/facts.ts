@@ -64,6 +64,7 @@ export const fragmentsQuery = defineTextQuery<
   ],
   files: ([file]) => [file],
   isNamedByFile: true,
+  acceptsHash: true,
   extraQuery: {
     buildScript: (subjects) =>
       lines([

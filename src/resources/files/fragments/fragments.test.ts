@@ -1,5 +1,7 @@
+import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
+import type { PathFacts } from "../../framework/index.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import type { FragmentFacts } from "./facts.ts";
 import { fragmentsKind } from "./fragments.ts";
@@ -56,4 +58,25 @@ test("deletes the file only if it exists", () => {
     { purpose: "remove /etc/motd" },
   ]);
   expect(fragmentsKind.remove(prior, present(facts(undefined)))).toEqual([]);
+});
+
+test("compares a private file in another user's directory by its hash", () => {
+  const sha256 = createHash("sha256").update("one\n").digest("hex");
+  const file = {
+    kind: "file",
+    link: false,
+    mode: 0o640,
+    size: 4,
+    sha256,
+    shared: true,
+    hidden: true,
+  } as PathFacts;
+  const found = facts(undefined, { file });
+  const [same, other] = [
+    object({ parts: { a: "one" }, rendered: "one\n" }),
+    object({ parts: { a: "two" }, rendered: "two\n" }),
+  ];
+  expect(fragmentsKind.operate(same, present(found))).toEqual([]);
+  expect(fragmentsKind.operate(other, present(found))).toMatchObject([{ do: "put" }]);
+  expect(fragmentsKind.observe(found, other)).toMatchObject({ rendered: "(other content, 4 bytes)" });
 });

@@ -20,6 +20,7 @@ import {
   describeLaterEdits,
   errorAt,
   exactPrincipals,
+  formatContentPlaceholder,
   getFileText,
   getPathKey,
   type ModifyRequest,
@@ -30,10 +31,12 @@ import {
   pathId,
   pathImport,
   pathLock,
+  planMetadataChange,
   planRenderedText,
   type ReadRequest,
   type Refusal,
   redactPrivateText,
+  refusePrivateFile,
   refuseUnreadableFile,
   refuseUntrustedFile,
   removeText,
@@ -82,7 +85,7 @@ export const fragmentsKind = defineStep({
   read: {
     query: fragmentsQuery,
     followUp: hostPartsFollowUp,
-    exists: ({ facts }) => facts.content !== undefined,
+    exists: ({ facts }) => getHash(facts) !== undefined,
     values: readValues,
     differences: {
       assembled: ({ found }) =>
@@ -104,7 +107,7 @@ export const fragmentsKind = defineStep({
   import: pathImport,
   delivery: {
     getDesiredHash: ({ settings, facts }) => computeSha256(assemble(settings, facts.others)),
-    getHash: ({ facts: { content } }) => content && computeSha256(content),
+    getHash: ({ facts }) => getHash(facts),
     withHash: ({ facts, sha256 }) => ({ ...facts, uneditedHash: sha256 }),
   },
   display: { hidden: ["later_edits"], details: ({ before, after }) => describeLaterEdits(before, after) },
@@ -152,11 +155,13 @@ function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   }
 }
 
+/** Returns the SHA-256 of the file, which is also known if its content is withheld. Returns undefined if it is missing. */
+const getHash = ({ content, file }: FragmentFacts): string | undefined =>
+  content === undefined ? file?.sha256 : computeSha256(content);
+
 /** Checks whether the file has the assembled content, apart from the edits of later steps. */
-const hasContent = ({ content, uneditedHash }: FragmentFacts, assembled: Buffer): boolean =>
-  uneditedHash === undefined
-    ? content?.equals(assembled) === true
-    : uneditedHash === computeSha256(assembled);
+const hasContent = (facts: FragmentFacts, assembled: Buffer): boolean =>
+  (facts.uneditedHash ?? getHash(facts)) === computeSha256(assembled);
 
 function readValues({
   settings,
@@ -170,11 +175,11 @@ function readValues({
       assembled: problem === undefined && hasContent(facts, assemble(settings, others)),
     };
   if (settings.parts === null) return metadata;
-  // The content is not shown, because an edit may be sensitive.
-  if (facts.uneditedHash !== undefined) {
+  // The content is not shown if it is withheld, or if there are later edits, which may be sensitive.
+  if (facts.uneditedHash !== undefined || file?.hidden) {
     const assembled = assemble(settings);
-    const rendered = hasContent(facts, assembled) ? assembled.toString() : toContentPlaceholder(content!);
-    return { ...metadata, rendered };
+    const placeholder = content ? toContentPlaceholder(content) : formatContentPlaceholder(file!.size);
+    return { ...metadata, rendered: hasContent(facts, assembled) ? assembled.toString() : placeholder };
   }
   return { ...metadata, rendered: redactPrivateText(facts, settings.rendered ?? "") ?? getFileText(facts) };
 }
@@ -200,5 +205,9 @@ function writeAssembled(
   const keepsContent = settings.rendered === null && settings.assembled === null && prior?.assembled !== true;
   const options = { ...toWriteOptions(settings), parents: true };
   const assembled = assemble(settings, others);
+  if (facts.file?.hidden && hasContent(facts, assembled))
+    return writeText({ ...facts, content: assembled }, assembled, options);
+  if (facts.file?.hidden && keepsContent)
+    return planMetadataChange(settings, facts.file) === undefined ? [] : [refusePrivateFile(settings.path)];
   return writeText(facts, ((keepsContent || hasContent(facts, assembled)) && content) || assembled, options);
 }

@@ -29,7 +29,7 @@ import {
 import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
 import { getSubjectPath, type PathQueryKey } from "../paths/path-query-key.ts";
 import { buildSectionsScript, takeRecords } from "../query-output-sections.ts";
-import { asTextFile, type TextFile } from "./text-file.ts";
+import { asHashedTextFile, asTextFile, type TextFile } from "./text-file.ts";
 
 /**
  * Returns a query that reads one file from the host for each resource.
@@ -45,15 +45,18 @@ const buildFilesScript = (files: readonly PathQueryKey[], isApplying?: boolean):
     ? lines([sweepParentDirectories(files.map(getSubjectPath)), buildContentsScript(files)])
     : buildContentsScript(files);
 
-const parseFiles = (stdout: Buffer, files: readonly PathQueryKey[]): readonly ReadResult<TextFile>[] =>
-  parseContents(stdout, files).map(asTextFile);
-
-const filesQuery: SharedFactQuery<TextFile, PathQueryKey> = {
+const defineFilesQuery = (convert: typeof asTextFile): SharedFactQuery<TextFile, PathQueryKey> => ({
   hidesResponse: true,
   maxResponseBytes: maxContentsResponseBytes,
   buildScript: buildFilesScript,
-  parse: parseFiles,
-};
+  parse: (stdout, files) => parseContents(stdout, files).map(convert),
+});
+
+const filesQuery = defineFilesQuery(asTextFile);
+const hashedFilesQuery = defineFilesQuery(asHashedTextFile);
+
+const selectFilesQuery = ({ acceptsHash }: { readonly acceptsHash?: boolean }) =>
+  acceptsHash ? hashedFilesQuery : filesQuery;
 
 /**
  * The argument of {@link defineTextQuery}. `F` is the type of one object's facts, `S` is its lookup key, such as a
@@ -74,6 +77,8 @@ export interface TextFileQueryDefinition<F, S extends Plain, A, O> {
   };
   /** Whether error messages start with the path of the object's only file, so that the reason must not repeat it. */
   readonly isNamedByFile?: boolean;
+  /** Whether a file whose content is withheld counts as readable. See {@link asHashedTextFile}. Defaults to false. */
+  readonly acceptsHash?: boolean;
   /** Returns a hint to append to the error message if a file is unreadable. Omit the final period. */
   readonly advice?: (subject: S) => string;
   /**
@@ -109,7 +114,11 @@ export function defineTextQuery<F, S extends Plain, A = undefined, O = unknown>(
       const { records, rest } = takeRecords(stdout, 1);
       const contents = records[0]!.bytes("files") ?? Buffer.alloc(0);
       const files = listFiles(subjects);
-      const found = new Map(parseFiles(contents, files).map((one, i) => [String(files[i]), one]));
+      const found = new Map(
+        selectFilesQuery(query)
+          .parse(contents, files)
+          .map((one, i) => [String(files[i]), one]),
+      );
       const also = query.extraQuery?.parse(rest, subjects);
       return subjects.map((subject, i) => {
         const own = query.files(subject).map((file) => found.get(String(file))!);
@@ -133,7 +142,7 @@ function createSplit<F, S extends Plain, A>(
     },
   };
   return (subject) => {
-    const files = query.files(subject).map((file) => lookup(filesQuery, file));
+    const files = query.files(subject).map((file) => lookup(selectFilesQuery(query), file));
     const further = lookup(furtherQuery, subject);
     return {
       lookups: [...files, further],

@@ -60,6 +60,17 @@ export function redactPrivateText(found: TextFile, known: Plain | undefined): st
 export const asTextFile = (found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> =>
   withRealNames(classify(found), found.realNames);
 
+/**
+ * Like {@link asTextFile}, but accepts a file whose content is withheld (see `PathFacts.hidden`). Such a file has
+ * metadata and a hash, but no `content`.
+ */
+export function asHashedTextFile(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {
+  const file = found.state === "present" && found.facts.kind === "file" ? found.facts : undefined;
+  return file?.hidden && file.sha256 !== undefined
+    ? withRealNames({ state: "present", facts: { content: undefined, file } }, found.realNames)
+    : asTextFile(found);
+}
+
 const missing: ReadResult<TextFile> = { state: "present", facts: { content: undefined } };
 
 function classify(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {

@@ -118,7 +118,7 @@ export const removeText = (
   old: TextFile,
   options: Pick<FileWriteOptions, "path" | "follow">,
 ): readonly Operation[] =>
-  old.content === undefined
+  (old.content ?? old.file) === undefined
     ? []
     : [
         {
