@@ -198,9 +198,9 @@ export function createProvider({
         ...secrets.register(schema, request.prior),
       ];
       const response = maskSecrets(await planResource(context, request), requestSecrets);
-      const deferredErrors = response.deferredErrors?.map(({ error, cause }) => ({
+      const deferredErrors = response.deferredErrors?.map(({ error, ...conditions }) => ({
         error: secrets.hide([error], requestSecrets)[0]!,
-        cause,
+        ...conditions,
       }));
       return deferredErrors === undefined ? response : { ...response, deferredErrors };
     },

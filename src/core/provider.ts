@@ -122,6 +122,8 @@ export type ProblemCause =
       readonly type: "paths";
       /** Whether a change to the groups of the effective user could also remove the cause. Defaults to false. */
       readonly dependsOnGroups?: boolean;
+      /** The property of the paths that is wrong: one of them is missing, or other users can modify it. Default: any. */
+      readonly aspect?: "existence" | "trust";
     }
   | { readonly type: "account"; readonly name: string };
 
@@ -129,6 +131,8 @@ export type ProblemCause =
 export interface DeferredError {
   readonly error: Diagnostic;
   readonly cause: ProblemCause;
+  /** Set if the cause does not exist yet. The apply fails if an earlier change lets an untrusted user modify the path. */
+  readonly ifShared?: { readonly path: string; readonly trustedUsers: readonly string[] };
 }
 
 export interface PlanResponse {

@@ -9,7 +9,7 @@ import type { Reach } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { getPathClaims } from "../objects/path-conflicts.ts";
+import { getPathClaims, type PathRequirement } from "../objects/path-conflicts.ts";
 import type { ProblemCause } from "../provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
@@ -23,6 +23,8 @@ export interface Footprint {
   readonly paths: readonly string[];
   /** The users and groups that the step creates. */
   readonly accounts: readonly string[];
+  /** The step's requirements for the paths that it manages. The list is empty if `reach` is undefined. */
+  readonly claims: readonly PathRequirement[];
 }
 
 /** The files that the account tools write. */
@@ -43,7 +45,7 @@ export function getFootprint(type: string, object: Value, realNames: RealNames |
   const fields = getFields(object);
   const endpoint = kind && getEndpoint(fields?.get("ssh"));
   const host = endpoint && `${endpoint} ${getJumpPathKey(fields!.get("ssh"))}`;
-  const unlimited = { host, reach: undefined, paths: [], accounts: [] };
+  const unlimited = { host, reach: undefined, paths: [], accounts: [], claims: [] };
   if (kind?.role !== "step" || kind.reach === undefined || host === undefined) return unlimited;
   const hasUnknownPath = [...fields!].some(
     ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
@@ -69,6 +71,7 @@ export function getFootprint(type: string, object: Value, realNames: RealNames |
   return {
     host,
     reach: kind.reach,
+    claims,
     paths: [...new Set(paths.map((path) => posix.resolve("/", path)))],
     accounts: kind.reach === "accounts" ? (kind.provides?.(plainObject(object)) ?? []) : [],
   };
@@ -84,14 +87,45 @@ const mayContain = (outer: string, inner: string): boolean =>
 const mayOverlap = (first: readonly string[], second: readonly string[]): boolean =>
   first.some((one) => second.some((other) => mayContain(one, other) || mayContain(other, one)));
 
-/** Checks whether a change on the same host can affect the given aspect of a later step. */
-export function mayAffect(change: Footprint, step: Footprint, cause: ProblemCause): boolean {
+/** Checks whether applying a step can create one of the given paths. */
+const mayCreate = ({ claims }: Footprint, paths: readonly string[]): boolean =>
+  claims.length === 0 ||
+  claims.some(({ fileType, amends, fills, path, written }) => {
+    if (fileType === "directory" && !fills)
+      return paths.some((one) => mayContain(one, path) || mayContain(one, written));
+    return fileType !== "absent" && amends !== "permissions" && amends !== "capabilities";
+  });
+
+/** Checks whether a change to overlapping paths can repair the given aspect of a step's paths. */
+function mayRepair(change: Footprint, isRemoval: boolean, step: Footprint, aspect: PathAspect): boolean {
+  if (aspect === undefined || change.reach !== "paths") return true;
+  if (aspect === "existence") return !isRemoval && mayCreate(change, step.paths);
+  // Deleting a file does not change who can modify its directory.
+  return !isRemoval || change.claims.some(({ fileType }) => fileType !== "file");
+}
+
+type PathAspect = Extract<ProblemCause, { type: "paths" }>["aspect"];
+
+/**
+ * Checks whether a change on the same host can affect the given aspect of a later step.
+ *
+ * @param isRemoval whether the change removes its object, rather than creating or updating it
+ */
+export function mayAffect(
+  change: Footprint,
+  step: Footprint,
+  cause: ProblemCause,
+  isRemoval: boolean,
+): boolean {
   if (change.reach === undefined) return true;
   if (cause.type === "account")
     return change.reach === "accounts"
       ? change.accounts.includes(cause.name)
       : mayOverlap(change.paths, accountSources);
   if (cause.type === "paths" && step.reach === "paths")
-    return mayOverlap(change.paths, cause.dependsOnGroups ? [...step.paths, ...accountSources] : step.paths);
+    return (
+      (mayOverlap(change.paths, step.paths) && mayRepair(change, isRemoval, step, cause.aspect)) ||
+      (cause.dependsOnGroups === true && mayOverlap(change.paths, accountSources))
+    );
   return change.paths.length > 0;
 }

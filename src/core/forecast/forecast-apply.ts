@@ -5,12 +5,13 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
-import type { Operation } from "../../resources/framework/operation.ts";
+import type { Operation, Refusal } from "../../resources/framework/operation.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
 import type { RequirementFacts } from "../../resources/framework/requirements/facts.ts";
 import { notKnownYet, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
@@ -73,7 +74,7 @@ export function listExpectedErrors(
   const errors = reported.filter(({ severity }) => severity === "error");
   const refusal = operations.find((operation) => operation.do === "refuse");
   if (errors.length > 0 || refusal === undefined) return errors;
-  if (reported.length === 0) return [errorDiagnostic(refusal.code, refusal.summary, refusal.detail)];
+  if (reported.length === 0) return [toError(refusal)];
   // This problem is a warning only because the check does not know the deletions of the run.
   return reported.flatMap((one) => (one.code === "path-type-conflict" ? { ...one, severity: "error" } : []));
 }
@@ -95,13 +96,36 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
 /** Adds the possible cause to an error that an earlier change may resolve. */
 export function deferError(error: Diagnostic, found: ReadResult<unknown>, { login }: Session): DeferredError {
   // Whether another user than root can read a path also depends on that user's groups.
-  const isRoot = (login.become ? login.becomeUser : login.user) === "root";
-  const dependsOnGroups = found.state === "unreadable" && !isRoot;
-  return {
-    error,
-    cause: pathErrorCodes.has(error.code) ? { type: "paths", dependsOnGroups } : { type: "unknown" },
-  };
+  const dependsOnGroups = found.state === "unreadable" && getEffectiveUser(login) !== "root";
+  if (!pathErrorCodes.has(error.code)) return { error, cause: { type: "unknown" } };
+  const aspect =
+    error.code === "file-not-found" ? "existence" : error.failureCause === "unsafe-path" && "trust";
+  return { error, cause: { type: "paths", dependsOnGroups, ...(aspect && { aspect }) } };
 }
+
+const getEffectiveUser = ({ become, becomeUser, user }: Session["login"]): string =>
+  become ? becomeUser : user;
+
+/** Returns the errors with which the operations would fail if an earlier change let other users modify their paths. */
+export const deferTrustRequirements = (
+  operations: readonly Operation[],
+  { login }: Session,
+): readonly DeferredError[] =>
+  operations.flatMap((operation) => {
+    if (operation.do !== "script" || operation.needsTrustedPath === undefined) return [];
+    const { path, owner, refusal } = operation.needsTrustedPath;
+    return {
+      error: toError(refusal),
+      cause: { type: "paths", aspect: "trust" },
+      ifShared: {
+        path,
+        trustedUsers: ["root", getEffectiveUser(login), ...(owner === undefined ? [] : [owner])],
+      },
+    };
+  });
+
+const toError = ({ code, summary, detail, failureCause }: Refusal): Diagnostic =>
+  withFailureCause(errorDiagnostic(code, summary, detail), failureCause);
 
 /**
  * Returns the error for a requirement that the host does not meet yet. An account counts as missing even if a step

@@ -12,6 +12,7 @@ import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
 import { type Footprint, getFootprint, mayAffect } from "./footprint.ts";
+import { asConsequence, sharesPath } from "./shared-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
 export interface SequencedChange extends PlannedObjectChange {
@@ -60,12 +61,13 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
   for (const change of changes) {
     if (change.deferredErrors === undefined) continue;
     const own = toModification(change, false);
-    const errors = change.deferredErrors.filter(({ cause }) => !modifications.mayAffect(own, cause));
-    if (errors.length > 0)
-      failing.set(
-        change,
-        errors.map(({ error }) => error),
-      );
+    const errors = change.deferredErrors.flatMap(({ error, cause, ifShared }) => {
+      if (ifShared === undefined) return modifications.mayAffect(own, cause) ? [] : [error];
+      return modifications.listEarlier(own).some((one) => sharesPath(one, ifShared))
+        ? [asConsequence(error)]
+        : [];
+    });
+    if (errors.length > 0) failing.set(change, errors);
   }
   return { idle, failing };
 }
@@ -148,6 +150,13 @@ class Modifications {
     return found !== undefined && found.all.size > (found.byHost.get(host)?.size ?? 0);
   }
 
+  /** Returns the footprints of the objects that are certain to be created or updated before a step on its host. */
+  listEarlier({ change, footprint }: Modification): readonly Footprint[] {
+    return (this.#byHost.get(footprint.host) ?? [])
+      .filter((one) => !one.isRemoval && change.predecessors?.includes(one.change.resource))
+      .map((one) => one.footprint);
+  }
+
   /** Checks whether any modification that may run before a step can affect the given aspect of that step. */
   mayAffect({ change, footprint }: Modification, cause: ProblemCause): boolean {
     if (cause.type === "paths" && footprint.reach === "paths" && footprint.paths.length === 0) return false;
@@ -155,7 +164,9 @@ class Modifications {
     const mayPrecede = ({ change: other, isRemoval }: Modification): boolean =>
       isRemoval || (other !== change && other.predecessors?.includes(change.resource) !== true);
     const local = [footprint.host, undefined].some((host) =>
-      this.#byHost.get(host)?.some((one) => mayAffect(one.footprint, footprint, cause) && mayPrecede(one)),
+      this.#byHost
+        .get(host)
+        ?.some((one) => mayAffect(one.footprint, footprint, cause, one.isRemoval) && mayPrecede(one)),
     );
     if (local) return true;
     // A step on another host can start a server or publish a file that this step needs.

@@ -34,6 +34,7 @@ import {
 } from "../apply/resource-hook-inputs.ts";
 import {
   deferError,
+  deferTrustRequirements,
   deferUnmetRequirement,
   forecastOperations,
   listExpectedErrors,
@@ -153,7 +154,10 @@ export async function checkPlan(
       // The step that delivers a file applies the later edits, which are not among its own operations.
       needsNoOperation: operations?.length === 0 && !hasLaterEdits(prior, planned),
       needsNoOperationIfShared: ifShared?.length === 0,
-      deferredErrors: object.when instanceof Unknown ? [] : [...expected, ...unmet],
+      deferredErrors:
+        object.when instanceof Unknown
+          ? []
+          : [...expected, ...unmet, ...deferTrustRequirements(operations ?? [], session)],
       ...getSideEffects(kind, found, object, removals, changes),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,

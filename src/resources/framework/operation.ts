@@ -90,6 +90,17 @@ export interface ScriptOperation {
   readonly endsConnection?: boolean;
   /** The path of the text file that the script deletes, so that the plan can show the lines that are lost. */
   readonly deletesFile?: string;
+  /** Set if the script fails once another user can modify a path, so that the plan can check the earlier changes. */
+  readonly needsTrustedPath?: TrustedPathRequirement | undefined;
+}
+
+/** The requirement that only trusted users can modify a path and its parent directories. */
+export interface TrustedPathRequirement {
+  readonly path: string;
+  /** A user who is trusted in addition to root and the effective user. */
+  readonly owner?: string | undefined;
+  /** The error to report if the requirement will not be met. */
+  readonly refusal: Refusal;
 }
 
 /** Runs a user-supplied command on a dedicated SSH channel. */

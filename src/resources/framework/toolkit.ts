@@ -74,6 +74,8 @@ export { requireTrustedCwd } from "./paths/trusted-cwd.ts";
 export {
   describeUntrustedEntry,
   parseUntrustedOwner,
+  refusePrivateFile,
+  refuseSharedPath,
   refuseUntrustedEntry,
   refuseUntrustedFile,
   printUntrustedOwner,

@@ -26,6 +26,7 @@ import {
   pathImport,
   pathLock,
   readFailureRefusal,
+  refuseSharedPath,
   type Stored,
   script,
 } from "../../framework/index.ts";
@@ -116,12 +117,8 @@ function setCapabilities(
 ): readonly Operation[] {
   if (Object.keys(findDifferences(settings, facts)).length === 0) return [];
   const { path } = settings;
-  if (facts.isUntrusted)
-    return [
-      asRefusal(
-        errorAt("path", "file-change-blocked", "Cannot grant capabilities", `${path} ${untrustedFileReason}`),
-      ),
-    ];
+  const refusal = refuseSharedPath("Cannot grant capabilities", `${path} ${untrustedFileReason}`);
+  if (facts.isUntrusted) return [refusal];
   const names = listDeclaredCapabilities(settings);
   const change =
     names.length === 0
@@ -130,6 +127,12 @@ setcap -r "./$c3x_name"`
       : script`${checkTrustedFile(path, script`c3x_refuse ${untrustedFileReason}`)}
 setcap ${`${names.join(",")}=${sortFlags(settings.flags)}`} "./$c3x_name"`;
   return [
-    { do: "script", script: change, purpose: `set the capabilities of ${path}`, dedicatedChannel: false },
+    {
+      do: "script",
+      script: change,
+      purpose: `set the capabilities of ${path}`,
+      dedicatedChannel: false,
+      ...(names.length > 0 && { needsTrustedPath: { path, refusal } }),
+    },
   ];
 }

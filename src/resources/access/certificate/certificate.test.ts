@@ -73,3 +73,9 @@ test("deletes the certificate, but not a file that contains a key", () => {
   ]);
   expect(certificateKind.remove(certificateStep(), present(facts({ pem: "", holdsKey: true })))).toEqual([]);
 });
+
+test("refuses to generate a key in a directory that other users can change, unless key_owner is set", () => {
+  const found = present(facts({ isKeyDirectoryShared: true }));
+  expect(certificateKind.operate(certificateStep(), found)).toMatchObject([{ code: "file-change-blocked" }]);
+  expect(certificateKind.operate(certificateStep({ key_owner: "app" }), found)).toHaveLength(2);
+});

@@ -12,9 +12,11 @@
  * See ansible-collections/community.crypto#400, saltstack/salt#50680.
  */
 
+import { posix } from "node:path";
 import {
   type ApplyRequest,
   type DeleteRequest,
+  type Desired,
   type Displayed,
   defineStep,
   definiteValue,
@@ -34,11 +36,13 @@ import {
   pathImport,
   planMetadataChange,
   type ReadRequest,
+  refuseSharedPath,
   refuseUntrustedEntry,
   removeFileAt,
   reportReadFailure,
   requireOwnerAndGroup,
   type Script,
+  type ScriptOperation,
   type Stored,
   Unknown,
   type ValidateRequest,
@@ -46,7 +50,13 @@ import {
 import { claimCertificate } from "./claims.ts";
 import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
-import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue-certificate.ts";
+import {
+  buildIssueScript,
+  generateKey,
+  getKeyFileMetadata,
+  hasDefaultOwnership,
+  rewriteKey,
+} from "./issue-certificate.ts";
 import { formatExpiry, listReissueReasons, parseCertificate } from "./reissue-reasons.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 
@@ -262,7 +272,7 @@ function checkCanIssue({
     : [];
 }
 
-const toScriptOperation = (purpose: string, script: Script): Operation => ({
+const toScriptOperation = (purpose: string, script: Script): ScriptOperation => ({
   do: "script",
   script,
   purpose,
@@ -287,6 +297,9 @@ function applyCertificate({
   // regenerated whenever the plan showed `pem` as "known after apply".
   if (desired.pem !== null || (!desired.request && listReissueReasons(facts, desired).length === 0))
     return adjust;
+  const needsTrustedPath = getKeyRequirement(desired, facts);
+  if (needsTrustedPath && (facts.key?.hidden ?? facts.isKeyDirectoryShared))
+    return [needsTrustedPath.refusal];
   const generate =
     keyPath !== null && facts.key === undefined
       ? [toScriptOperation(`generate the private key ${keyPath}`, generateKey(desired, keyPath))]
@@ -294,8 +307,33 @@ function applyCertificate({
   return [
     ...adjust,
     ...generate,
-    toScriptOperation(`issue ${path}`, buildIssueScript(desired, facts.authorityPem)),
+    {
+      ...toScriptOperation(`issue ${path}`, buildIssueScript(desired, facts.authorityPem)),
+      needsTrustedPath,
+    },
   ];
+}
+
+/** Returns the condition under which the private key can be generated and read, if there is one. */
+function getKeyRequirement(
+  desired: Desired<CertificateSettings>,
+  { key }: CertificateFacts,
+): ScriptOperation["needsTrustedPath"] {
+  const { key_path: keyPath } = desired;
+  if (keyPath === null || (key === undefined ? !hasDefaultOwnership(desired) : (key.mode & 0o040) !== 0))
+    return undefined;
+  const remedy =
+    key === undefined
+      ? "Set key_owner to the owner of the directory, or choose another key_path."
+      : "A key in a user's directory must belong to that user. Check the key and change its owner manually, or choose another key_path.";
+  return {
+    path: posix.dirname(keyPath),
+    owner: key?.owner,
+    refusal: refuseSharedPath(
+      "Cannot use the private key",
+      `${keyPath} could be replaced with another key, because other users can change its directory. ${remedy}`,
+    ),
+  };
 }
 
 /**

@@ -33,15 +33,18 @@ export const getKeyFileMetadata = (settings: Planned<CertificateSettings>) => ({
 const buildKeyFileRequest = (desired: DesiredCertificate, keyPath: string) =>
   putRequest(toWriteOptions({ path: keyPath, follow: true, ...getKeyFileMetadata(desired) }));
 
+/** Checks whether a step sets neither the owner nor the mode of its private key. */
+export const hasDefaultOwnership = ({ key_owner, key_mode }: DesiredCertificate): boolean =>
+  key_owner === null && key_mode === null;
+
 /** Returns the script that generates a private key at `keyPath`. */
 export function generateKey(desired: DesiredCertificate, keyPath: string): Script {
   const algorithm = keyAlgorithms[desired.key_algorithm ?? "ecdsa-p256"]!;
   const request = { mode: 0o600, ...buildKeyFileRequest(desired, keyPath), parents: true };
-  const hasDefaultOwnership = desired.key_owner === null && desired.key_mode === null;
   return produceFile(
     request,
     lines([
-      ...(hasDefaultOwnership ? [refuseSharedDirectory] : []),
+      ...(hasDefaultOwnership(desired) ? [refuseSharedDirectory] : []),
       script`openssl genpkey -algorithm ${algorithm} >"$held"`,
     ]),
   );

@@ -1,5 +1,6 @@
 /** @module Safely sets the mode, owner and group of a file or directory that a hostile user may control. */
 
+import { posix } from "node:path";
 import {
   changePinnedPath,
   type Desired,
@@ -12,6 +13,7 @@ import {
   parseModeChange,
   planMetadataChange,
   raw,
+  refusePrivateFile,
   requireTrustedContent,
   type Script,
   script,
@@ -40,6 +42,10 @@ export function setPermissions(
   const bits = computeDesiredMode(desired, target);
   const change = planMetadataChange({ ...desired, mode: formatMode(bits) }, target);
   if (change === undefined) return [];
+  const exposes = change.operation === "give" || (bits & ~target.mode & 0o077) !== 0;
+  const refusal = refusePrivateFile(path);
+  if (exposes && target.hidden) return [refusal];
+  const mayBeHidden = target.kind === "file" && (target.mode & 0o040) === 0;
   const changesOwner = planMetadataChange({ ...desired, mode: null }, target) !== undefined;
   const newSetId = bits & setIdBits & (changesOwner ? setIdBits : ~target.mode);
   const action = lines([
@@ -58,6 +64,8 @@ export function setPermissions(
       script: changePinnedPath(path, action, change.operation),
       purpose,
       dedicatedChannel: false,
+      ...(exposes &&
+        mayBeHidden && { needsTrustedPath: { path: posix.dirname(path), owner: target.owner, refusal } }),
     },
   ];
 }

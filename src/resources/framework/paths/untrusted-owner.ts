@@ -73,6 +73,22 @@ export function refuseUntrustedEntry(
   };
 }
 
+/** Returns the error for an operation that is unsafe because other users can modify a path or one of its parents. */
+export const refuseSharedPath = (summary: string, detail: string): Refusal => ({
+  do: "refuse",
+  code: "file-change-blocked",
+  summary,
+  detail,
+  failureCause: "unsafe-path",
+});
+
+/** Returns the error for a change that would give access to a file that an attacker may have moved into place. */
+export const refusePrivateFile = (path: string): Refusal =>
+  refuseSharedPath(
+    "Cannot give access to a private file",
+    `${path} is a private file that another user may have moved to this path, because that user can write to its directory or to a parent of it. Remove that write access, or check the file and change it manually.`,
+  );
+
 /**
  * Returns an error if a step would write to a file that an untrusted user may have pre-created. If `owner` is set, only
  * the parent directories are checked, because the file itself will be replaced. The check is skipped while `owner` is

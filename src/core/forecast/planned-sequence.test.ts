@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { kinds } from "../../resources/index.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { nullValue, Unknown } from "../../values/value.ts";
+import type { DeferredError } from "../provider.ts";
+import { confirmForecasts, type SequencedChange } from "./planned-sequence.ts";
+
+function planChange(action: "create" | "delete", kind: string, settings: PlainObject): SequencedChange {
+  const type = `conn3x_${kind}`;
+  const object = fromPlain(
+    { ssh: { address: "10.0.0.1" }, id: settings.path!, revision: new Unknown(), ...settings },
+    schemaType(kinds.get(type)!.schema),
+  );
+  const [before, after] =
+    action === "create" ? [nullValue(object.type), object] : [object, nullValue(object.type)];
+  const decision = { action, reasons: [], edits: [], drift: [], requiresReplace: [] };
+  return { type, resource: `${type} ${action} ${settings.path}`, predecessors: [], decision, before, after };
+}
+
+/** Checks whether the plan reports a deferred error of a step for `/srv/app/tool` that follows the given change. */
+function failsAfter(earlier: SequencedChange, deferred: Omit<DeferredError, "error">): boolean {
+  const step = {
+    ...planChange("create", "capabilities", { path: "/srv/app/tool", capabilities: ["cap_chown"] }),
+    predecessors: [earlier.resource],
+    deferredErrors: [{ error: errorDiagnostic("file-not-found", "File not found", ""), ...deferred }],
+  };
+  return confirmForecasts([earlier, step]).failing.has(step);
+}
+
+test.each([
+  ["create", "file", { path: "/srv/app/tool" }, false],
+  ["create", "tree", { path: "/srv/app" }, false],
+  ["create", "link", { path: "/srv/app", target: "app-2" }, false],
+  ["create", "directory", { path: "/srv/app" }, true],
+  ["create", "permissions", { path: "/srv/app/tool", mode: "0755" }, true],
+  ["delete", "file", { path: "/srv/app/tool" }, true],
+] as const)(
+  "reports a missing file unless an earlier change can create it: %s %s",
+  (action, kind, settings, fails) => {
+    const cause = { type: "paths", aspect: "existence" } as const;
+    expect(failsAfter(planChange(action, kind, settings), { cause })).toBe(fails);
+  },
+);
+
+test.each([
+  ["directory", { path: "/srv", owner: "app" }, true],
+  ["directory", { path: "/srv/app", mode: "0775" }, true],
+  ["permissions", { path: "/srv/app/tool", mode: "o+w" }, true],
+  ["acl", { path: "/srv/app", entry: "user:app", permissions: "rw" }, true],
+  ["acl", { path: "/srv/app", entry: "user:app", permissions: "rx" }, false],
+  ["directory", { path: "/srv", mode: "1777" }, false],
+  ["directory", { path: "/srv/app", owner: "root", group: "app", mode: "0750" }, false],
+  ["directory", { path: "/srv/other", owner: "app" }, false],
+] as const)(
+  "reports an operation that needs a trusted path if an earlier step shares it: %s %j",
+  (kind, settings, fails) => {
+    const ifShared = { path: "/srv/app/tool", trustedUsers: ["root"] };
+    expect(failsAfter(planChange("create", kind, settings), { cause: { type: "paths" }, ifShared })).toBe(
+      fails,
+    );
+  },
+);
