@@ -59,6 +59,19 @@ function findEntries(lines: readonly TextLine[], host: HostName): readonly Hosts
 const getAliases = ({ names }: HostsFileLine, { name }: HostName): readonly string[] =>
   includesEquivalent(names.slice(0, 1), name) ? names.slice(1) : [];
 
+const isLoopbackName = (name: string): boolean => /^(ip6-)?lo(calhost|opback)/.test(name);
+
+/**
+ * Returns the aliases that belong to a host name, or null if its lines do not have the form that a step writes. In that
+ * form, each line starts with the name and has the same aliases.
+ */
+export function findOwnAliases(content: Buffer, host: HostName): readonly string[] | null {
+  const entries = findEntries(splitLines(content), host);
+  const aliases = entries[0] === undefined ? [] : getAliases(entries[0], host);
+  const isUniform = entries.every((entry) => haveEquivalentItems(getAliases(entry, host), aliases));
+  return isUniform && aliases.length > 0 && !aliases.some(isLoopbackName) ? aliases : null;
+}
+
 const formatEntry = ({ address, names, comment }: Omit<HostsFileLine, "line">): string =>
   `${address}\t${names.join(" ")}${comment}`;
 
@@ -117,7 +130,7 @@ export const hostsPart: FilePart<HostName, HostsEntryValues> = {
     const edited = replaceNames(lines, entries, (entry) => {
       if (retained.includes(entry)) return isManagedEntry(entry) ? names : entry.names;
       return getUnmanagedNames(entry, desired).filter(
-        (name) => !isManagedEntry(entry) || /^(ip6-)?lo(calhost|opback)/.test(name),
+        (name) => !isManagedEntry(entry) || isLoopbackName(name),
       );
     });
     const added = addresses

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
+import { textFile } from "../../framework/text/testing/files.ts";
 import { hostsEntryKind } from "./hosts-entry.ts";
 
 const { edit, imported } = createEditTester(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
@@ -51,3 +52,15 @@ test("imports the addresses and aliases", () =>
     addresses: ["10.0.0.1"],
     aliases: ["sql"],
   }));
+
+test.each([
+  ["10.0.0.9 db sql\n", "10.0.0.1\tdb sql\n", ""],
+  ["10.0.0.9 web db sql\n", "10.0.0.1\tdb\n10.0.0.9\tweb sql\n", "10.0.0.9\tweb sql\n"],
+  ["127.0.0.1 db localhost\n", "10.0.0.1\tdb\n127.0.0.1\tlocalhost\n", "127.0.0.1\tlocalhost\n"],
+])("moves and removes only the name's own aliases in %j if the step omits them", (before, moved, removed) => {
+  const unset = Object.fromEntries(Object.keys(hostsEntryKind.schema.attributes).map((name) => [name, null]));
+  const entry = { ...unset, id: "db", name: "db", addresses: ["10.0.0.1"] };
+  const found = { state: "present", facts: textFile(before) } as const;
+  expect(hostsEntryKind.operate(entry, found, entry)).toMatchObject([{ content: Buffer.from(moved) }]);
+  expect(hostsEntryKind.remove(entry, found)).toMatchObject([{ content: Buffer.from(removed) }]);
+});

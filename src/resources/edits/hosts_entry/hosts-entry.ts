@@ -20,8 +20,10 @@ import {
   knownStrings,
   nameImport,
   occupiesSystemFilePart,
+  type Stored,
+  type TextFile,
 } from "../../framework/index.ts";
-import { haveEquivalentItems, hostsFile, hostsPart } from "./edit.ts";
+import { findOwnAliases, haveEquivalentItems, hostsFile, hostsPart } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
 
 const file = filePartHooks(hostsPart);
@@ -44,8 +46,27 @@ export const hostsEntryKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
     paths: [{ pattern: hostsFile, occupies: occupiesSystemFilePart(hostsPart) }],
   },
+  apply: ({ desired, facts, prior }) =>
+    file.apply({ facts, desired: prior === undefined ? desired : withOwnAliases(desired, facts) }),
+  delete: ({ prior, ...request }) =>
+    file.delete({
+      ...request,
+      prior: prior.on_remove === "delete" ? prior : withOwnAliases(prior, request.facts),
+    }),
   import: nameImport,
 });
+
+/**
+ * Fills in omitted `aliases` from the host, so that they move and disappear together with the name. An earlier
+ * configuration or another step for the same name may have written them, and no step would remove them otherwise.
+ */
+const withOwnAliases = <S extends Pick<Stored<HostsEntrySettings>, "name" | "aliases" | "state">>(
+  settings: S,
+  { content }: TextFile,
+): S =>
+  settings.aliases !== null || settings.state === "absent" || content === undefined
+    ? settings
+    : { ...settings, aliases: findOwnAliases(content, settings) };
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
 
