@@ -46,3 +46,24 @@ test("unregisters the program on deletion only if the step registered it", () =>
     { script: { text: expect.stringMatching(/--auto editor$/) } },
   ]);
 });
+
+test("states the priority of a program that stays registered after the deletion", () => {
+  const [prior, found] = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
+  const facts = found.state === "present" && found.facts;
+  expect(kind.describeRemoval!(prior, facts, false)).toEqual(["keeps /bin/nano registered with priority 40"]);
+  expect(kind.describeRemoval!(prior, facts, true)).toEqual([]);
+});
+
+test("reports automatic mode as drift of a selection that Conn3x made", () => {
+  const automatic = withHostOutput(
+    kind,
+    encodeResponse(
+      { group: ["auto", "/usr/bin/editor", "", "/bin/nano", "40", ""], linked: "" },
+      { "program update-alternatives": "", targets: "/bin/nano" },
+    ),
+  );
+  const [prior, found] = automatic.read({ name, path: "/bin/nano" });
+  const facts = found.state === "present" && found.facts;
+  expect([true, false].map((wasCreated) => kind.exists!(facts, prior, wasCreated))).toEqual([true, false]);
+  expect(kind.observe(facts, prior)).toMatchObject({ path: "(automatic mode)" });
+});

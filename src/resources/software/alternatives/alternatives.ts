@@ -64,20 +64,28 @@ export const alternativesKind = defineStep({
   },
   read: {
     query: alternativesFacts,
-    exists: ({ facts }) => facts.group?.isManual === true,
+    // A group that was returned to automatic mode by hand still has the registration that a removal must undo.
+    exists: ({ facts: { group, isRegistered }, wasCreated }) =>
+      group?.isManual === true || (wasCreated === true && isRegistered),
     values: readValues,
     onFailure: reportReadFailure("alternatives group"),
   },
   preconditions: checkCandidate,
   plan: {
-    sideEffects: ({ planned, changes }) => ({
-      text: listOldValues(planned.link === null ? [] : changes, "path").map(
-        (path) => `unregisters ${path} if this step registered it`,
+    sideEffects: ({ planned, changes, facts }) => ({
+      text: listOldValues(changes, "path").flatMap((path) =>
+        describeKeptCandidate(path, facts).map((kept) =>
+          planned.link === null ? kept : `unregisters ${path} if this step registered it, and otherwise ${kept}`,
+        ),
       ),
     }),
   },
   apply: selectAlternative,
   delete: restoreAutomaticMode,
+  removal: {
+    describe: ({ prior: { path, link }, facts, createdContainer: wasRegistered }) =>
+      path === null || (wasRegistered && link !== null) ? [] : describeKeptCandidate(path, facts),
+  },
   import: nameImport,
   display: { removal: () => "returns to automatic mode" },
 });
@@ -93,13 +101,19 @@ function claimLinks({ name, path, link, followers }: Planned<AlternativesSetting
   return links.map((one) => ({ ...one, fileType: "link" }));
 }
 
+/** Describes a registration that stays on the host. Its previous priority is not recorded, and so is not restored. */
+function describeKeptCandidate(path: string, { group }: AlternativesFacts): readonly string[] {
+  const candidate = group?.candidates.get(path);
+  return candidate === undefined ? [] : [`keeps ${path} registered with priority ${candidate.priority}`];
+}
+
 function readValues({
   settings,
   facts: { group, selected },
 }: ReadRequest<AlternativesSettings, AlternativesFacts>): PartialValues<AlternativesSettings> {
   const candidate = group?.candidates.get(settings.path ?? selected ?? "");
   return {
-    path: selected ?? "(a broken link)",
+    path: group?.isManual === false ? "(automatic mode)" : (selected ?? "(a broken link)"),
     priority: settings.priority === null ? null : candidate?.priority,
     followers: settings.followers === null ? null : candidate?.followers,
   };
@@ -215,8 +229,7 @@ function restoreAutomaticMode({
   if (facts.group === undefined) return [];
   const unregisters =
     wasRegistered && prior.link !== null && path !== null && facts.group.candidates.has(path);
-  // Run `--auto` and `--remove` in one script. Once the group is in automatic mode, the resource counts as deleted, so
-  // a separate `--remove` would never be retried after an interruption.
+  if (!facts.group.isManual && !unregisters) return [];
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
     alternativesOperation(
