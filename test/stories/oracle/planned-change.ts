@@ -132,14 +132,23 @@ function getFingerprint(line: string): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
+/** Returns whether a side effect states the priority of an alternative, and the difference is only that priority. */
+function statesPriority(text: string, { key, before, after }: Difference): boolean {
+  const [, path, priority] = /keeps (\S+) registered with priority (\S+)$/.exec(text) ?? [];
+  if (path === undefined || !key.startsWith("/var/lib/dpkg/alternatives/")) return false;
+  const lines = before.split("\n");
+  return lines.includes(path) && lines.with(lines.indexOf(path) + 1, priority!).join("\n") === after;
+}
+
 /**
  * Returns whether the side effects of a change name a difference from the first snapshot. That is the case for a path
- * that the change keeps, and for the keys that an exclusive `authorized_key` removes although they existed before.
+ * or a priority that the change keeps, and for the keys that an exclusive `authorized_key` removes although they existed before.
  */
 export function announcesLeftover(planned: PlannedChange, difference: Difference): boolean {
   const { key, before, after } = difference;
   const sideEffects = planned.conn3x.besides ?? [];
   if (listKeptPaths(planned).some((path) => `${key}/`.startsWith(`${path}/`))) return true;
+  if (sideEffects.some((text) => statesPriority(text, difference))) return true;
   if (!planned.change.after?.exclusive || !covers(planned, difference)) return false;
   const isKept = (line: string) => !sideEffects.some((text) => text.includes(getFingerprint(line)));
   return before.split("\n").filter(isKept).join("\n") === after;
