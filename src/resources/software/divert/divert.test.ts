@@ -49,3 +49,12 @@ test.each<[PlainObject, readonly unknown[]]>([
 ])("deletes only a local diversion: %j", (settings, operations) => {
   expect(kind.remove(...read(settings))).toMatchObject(operations);
 });
+
+test("states that a deletion with rename = false leaves the diverted file in place", () => {
+  const describe = (rename: boolean) => {
+    const [prior, found] = read({ path: "/etc/issue", rename });
+    return kind.describeRemoval!(prior, found.state === "present" && found.facts, false);
+  };
+  expect(describe(false)).toContain("keeps /etc/issue.distrib, if it exists, because rename is false");
+  expect(describe(true)).toEqual([]);
+});

@@ -14,6 +14,7 @@ import {
   absolutePath,
   bool,
   buildSectionsScript,
+  claimSettings,
   type DeleteRequest,
   defineStep,
   errorAt,
@@ -138,12 +139,13 @@ export const divertKind = defineStep({
       },
     ],
     lock: () => "packages",
-    claims({ settings: { path, to } }) {
+    claims({ settings: { path, to, rename } }) {
       if (to instanceof Unknown) return [];
       const [from, target] = [normalizeSlashes(path), targetPath({ path, to })];
       return [
         { key: [`diversion:${from}`], value: target, setting: "to" },
         { key: [`diversion target:${target}`], value: from, setting: "to" },
+        ...claimSettings([`diversion:${from}`], { rename: rename ?? true }),
       ];
     },
   },
@@ -156,6 +158,12 @@ export const divertKind = defineStep({
   preconditions: checkDivertible,
   apply: addDiversion,
   delete: removeDiversion,
+  removal: {
+    describe: ({ prior: { path, rename }, facts: { to, holder } }) =>
+      rename === false && holder === localHolder
+        ? [`keeps ${to}, if it exists, because rename is false`, `does not move ${path} back`]
+        : [],
+  },
   import: pathImport,
 });
 
