@@ -15,6 +15,7 @@ import { findEntryConflicts } from "../claims/entry-conflicts.ts";
 import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
+import { findMovedFileConflicts } from "./moved-file-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findOverrideConflicts } from "./override-conflicts.ts";
 import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
@@ -57,7 +58,7 @@ export function createConflictIndex(): ObjectConflictDetector {
       }
       const isCrowded = others.length > maxComparedEdits;
       const prepare = (one: PlannedInstance) => (isCrowded ? { ...one, editedContent: undefined } : one);
-      return others.flatMap((other) => findConflicts([other.instance, instance].map(prepare)));
+      return others.flatMap((other) => findConflicts([other.instance, instance].map(prepare), false));
     },
   };
 }
@@ -121,8 +122,13 @@ function createObjectCompactor(): (object: Value) => Value {
 /**
  * Returns errors for resources that conflict with each other and would never converge, such as two steps that write
  * different content to one file.
+ *
+ * @param isCompletePlan whether these are all instances of a plan. Some conflicts can be resolved by a third step.
  */
-export function findConflicts(configured: readonly PlannedInstance[]): readonly Diagnostic[] {
+export function findConflicts(
+  configured: readonly PlannedInstance[],
+  isCompletePlan = true,
+): readonly Diagnostic[] {
   const instances = resolvePlannedLinks(configured);
   const claims = instances.flatMap(getPathClaims);
   const direct = [
@@ -133,6 +139,7 @@ export function findConflicts(configured: readonly PlannedInstance[]): readonly 
     ...findPurgeConflicts(claims),
     ...findDeliveryConflicts(claims),
     ...findAclMaskConflicts(claims),
+    ...(isCompletePlan ? findMovedFileConflicts(claims) : []),
     ...findUnlistedFileConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.

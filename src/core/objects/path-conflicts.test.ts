@@ -216,6 +216,20 @@ describe("permissions of a path", () => {
   });
 });
 
+describe("the program of an alternative", () => {
+  const alternative = plannedInstance("alternatives", "a", { name: "x", path: "/srv/x" });
+  const divert = (more: PlainObject = {}) => plannedInstance("divert", "v", { path: "/srv/x", ...more });
+
+  test.each<[string, number, readonly PlannedInstance[]]>([
+    ["is diverted", 1, [divert()]],
+    ["must be absent", 1, [plannedInstance("absent", "n", { path: "/srv/x" })]],
+    ["is diverted without being moved", 0, [divert({ rename: false })]],
+    ["is diverted and replaced", 0, [divert(), file()]],
+  ])("%s: %i conflicts", (_, count, others) => {
+    expect(findConflicts([...others, alternative])).toHaveLength(count);
+  });
+});
+
 function identifiedFile(path: string): PlannedInstance {
   return plannedInstance("file", path, { id: path, path, content: path });
 }

@@ -244,12 +244,14 @@ export function getPathClaims(instance: PlannedInstance): readonly PathRequireme
   ];
 }
 
-function toOccupant({ fileType, leadsTo, edit }: PathClaim): Occupant {
+function toOccupant({ fileType, leadsTo, mustExist, movesAway, edit }: PathClaim): Occupant {
   const edits = edit && ((content: Uint8Array) => !edit(Buffer.from(content)).equals(content));
   return {
     fileType: fileType ?? (edits?.(new Uint8Array()) ? "file" : "nothing"),
     followsLinks: fileType !== "link",
     ...(leadsTo !== undefined && { leadsTo }),
+    ...(mustExist && { mustExist }),
+    ...(movesAway && { movesAway }),
     ...(edits && { edits }),
   };
 }

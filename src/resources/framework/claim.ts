@@ -42,7 +42,7 @@ export interface Claim {
 }
 
 /** A requirement for a path that the step changes although no setting names it, such as `/etc/fstab`. */
-export interface PathClaim extends Pick<Occupant, "leadsTo"> {
+export interface PathClaim extends Pick<Occupant, "leadsTo" | "mustExist" | "movesAway"> {
   readonly path: string;
   /** The required file type. Default: `file` if {@link edit} adds something to an empty file, otherwise `nothing`. */
   readonly fileType?: Occupant["fileType"];

@@ -176,6 +176,8 @@ export interface Occupant<N extends string = string> {
   readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
   /** Whether the step fails if the path is missing, although it neither creates the path nor requires a file type. */
   readonly mustExist?: boolean;
+  /** Whether creating the step's object moves the file at this path away. Another step may supply a new one. */
+  readonly movesAway?: boolean;
   /** Whether the path may be a symbolic link to the expected file or directory. */
   readonly followsLinks: boolean;
   /**

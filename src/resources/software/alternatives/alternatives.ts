@@ -60,7 +60,7 @@ export const alternativesKind = defineStep({
     lock: () => "packages",
     container: ({ settings }) => `${settings.name} ${settings.path}`,
     createsContainer: ({ facts }) => facts?.isRegistered === false,
-    pathClaims: ({ settings }) => claimLinks(settings),
+    pathClaims: ({ settings }) => [...claimLinks(settings), ...claimProgram(settings)],
   },
   read: {
     query: alternativesFacts,
@@ -75,7 +75,9 @@ export const alternativesKind = defineStep({
     sideEffects: ({ planned, changes, facts }) => ({
       text: listOldValues(changes, "path").flatMap((path) =>
         describeKeptCandidate(path, facts).map((kept) =>
-          planned.link === null ? kept : `unregisters ${path} if this step registered it, and otherwise ${kept}`,
+          planned.link === null
+            ? kept
+            : `unregisters ${path} if this step registered it, and otherwise ${kept}`,
         ),
       ),
     }),
@@ -101,6 +103,9 @@ function claimLinks({ name, path, link, followers }: Planned<AlternativesSetting
   return links.map((one) => ({ ...one, fileType: "link" }));
 }
 
+const claimProgram = ({ path }: Planned<AlternativesSettings>): readonly PathClaim[] =>
+  typeof path === "string" ? [{ path, mustExist: true, setting: "path" }] : [];
+
 /** Describes a registration that stays on the host. Its previous priority is not recorded, and so is not restored. */
 function describeKeptCandidate(path: string, { group }: AlternativesFacts): readonly string[] {
   const candidate = group?.candidates.get(path);
@@ -121,10 +126,20 @@ function readValues({
 
 function checkCandidate({
   planned: { name, path, link },
-  facts: { hasTool, group, names },
+  facts: { hasTool, group, names, isMissing },
 }: PreconditionRequest<AlternativesSettings, AlternativesFacts>): Problems {
   if (!hasTool) return [missingProgramError("name", "update-alternatives")];
-  if (link !== null) return [];
+  const isSelectable = link !== null || (typeof path === "string" && group?.candidates.has(path));
+  if (isSelectable && isMissing)
+    return [
+      errorAt(
+        "path",
+        "file-not-found",
+        "File not found",
+        `The program ${path} does not exist on the host. Install it in an earlier step, or correct the path.`,
+      ),
+    ];
+  if (isSelectable) return [];
   if (group === undefined)
     return [
       errorAt(
@@ -134,7 +149,7 @@ function checkCandidate({
         `The host has no alternatives group named "${name}".${didYouMean(name, names)} To create the group, set "link".`,
       ),
     ];
-  if (typeof path !== "string" || group.candidates.has(path)) return [];
+  if (typeof path !== "string") return [];
   const known = [...group.candidates.keys()].join(", ");
   return [
     errorAt(

@@ -27,6 +27,8 @@ export interface AlternativesFacts {
   readonly selected: string | undefined;
   /** Whether the configured path is a registered alternative in the group. */
   readonly isRegistered: boolean;
+  /** Whether nothing exists at the configured path. */
+  readonly isMissing: boolean;
   /**
    * The names of all alternatives groups on the host, for "did you mean" suggestions. The list is empty if the
    * configured group exists.
@@ -46,7 +48,8 @@ export const alternativesFacts: FactQuery<
     buildRecordsScript(
       [
         ...subjects.map(
-          ([name]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi`,
+          ([name, path]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi
+[ -e ${path} ] || c3x_section missing`,
         ),
         script`c3x_programs update-alternatives
 [ $# -eq 0 ] || c3x_section targets "$(readlink -- "$@" 2>/dev/null || for f do readlink "$f"; done)"`,
@@ -66,6 +69,7 @@ set --`,
         group,
         selected: record.has("linked") ? targets.shift() : undefined,
         isRegistered: group?.candidates.has(path) ?? false,
+        isMissing: path !== "" && record.has("missing"),
         names: record.all("name"),
       };
       return { state: "present", facts };

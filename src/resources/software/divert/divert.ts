@@ -139,6 +139,8 @@ export const divertKind = defineStep({
       },
     ],
     lock: () => "packages",
+    pathClaims: ({ settings: { path, rename } }) =>
+      (rename ?? true) === true ? [{ path, movesAway: true, setting: "path" }] : [],
     claims({ settings: { path, to, rename } }) {
       if (to instanceof Unknown) return [];
       const [from, target] = [normalizeSlashes(path), targetPath({ path, to })];
