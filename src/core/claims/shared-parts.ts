@@ -1,13 +1,17 @@
 /** @module Determines which parts of their previous objects the changes of a plan must keep for other steps (G4). */
-import type { SharedParts } from "../../resources/framework/claim.ts";
+import { type ClaimKey, type SharedParts, serializeClaimKey } from "../../resources/framework/claim.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull } from "../../values/value.ts";
 import { findRetentions, type ManagedObject } from "../objects/object-claims.ts";
 import { possibleIdentities } from "../objects/object-identity.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { indexDeclaredClaims } from "./shared-claims.ts";
 import { indexDeclaredEntries } from "./shared-entries.ts";
 
@@ -16,6 +20,39 @@ export interface KeptParts {
   readonly shared: SharedParts;
   /** The address of an instance that declares the whole previous object of an update. */
   readonly retainedBy: string | undefined;
+  /** Whether other instances declare everything that an update gives up. */
+  readonly keepsAll: boolean;
+}
+
+/** Returns what an update gives up: its previous object, or the parts that it no longer claims, such as a group membership. */
+export function getReleasedParts(
+  { claims }: AnyStepImplementation,
+  [before, after]: readonly [PlainObject, PlainObject],
+  realNames: RealNames | undefined,
+): SharedParts {
+  if (before.id !== after.id) return { isWhole: true, keys: [] };
+  const remaining = new Set(claims?.(after, realNames).map(({ key }) => serializeClaimKey(key)));
+  const keys = (claims?.(before, realNames) ?? []).flatMap(({ key, value }) =>
+    typeof value === "string" && !remaining.has(serializeClaimKey(key)) ? [key] : [],
+  );
+  return { isWhole: false, keys };
+}
+
+/** Checks whether an update keeps its object, and gives up only parts that are among the shared keys. */
+function releasesOnly(
+  keys: readonly ClaimKey[],
+  stored: ManagedObject,
+  change: PlannedObjectChange,
+): boolean {
+  const kind = kinds.get(change.type);
+  if (kind?.role !== "step" || removesObject(change) !== "no" || changesId(change)) return false;
+  const shared = new Set(keys.map(serializeClaimKey));
+  const released = getReleasedParts(
+    kind,
+    [plainObject(change.before), plainObject(change.after)],
+    stored.realNames,
+  );
+  return released.keys.every((key) => shared.has(serializeClaimKey(key)));
 }
 
 /** Checks whether an update may replace the step's object with another one, such as a rule for another port. */
@@ -47,7 +84,7 @@ export function findKeptParts<C>(
   const releasing = changes.flatMap((change) => {
     const described = describe(change);
     return canRelease(described)
-      ? [{ change, stored: described.getStored(), isMove: changesId(described) }]
+      ? [{ change, described, stored: described.getStored(), isMove: changesId(described) }]
       : [];
   });
   if (releasing.length === 0) return new Map();
@@ -60,12 +97,14 @@ export function findKeptParts<C>(
   const holders = new Map(moved.map((stored, i) => [stored, retentions[i]]));
   const indexes = [indexDeclaredClaims(declared), indexDeclaredEntries(declared)];
   return new Map(
-    releasing.flatMap(({ change, stored }) => {
+    releasing.flatMap(({ change, described, stored }) => {
       const holder = holders.get(stored);
       const retainedBy = holder?.keeps === "shared" ? holder.retainedBy : undefined;
       const keys = indexes.flatMap((index) => index.listSharedKeys(stored));
       const shared = { isWhole: retainedBy !== undefined, keys };
-      return shared.isWhole || shared.keys.length > 0 ? [[change, { shared, retainedBy }] as const] : [];
+      if (!shared.isWhole && keys.length === 0) return [];
+      const keepsAll = shared.isWhole || releasesOnly(keys, stored, described);
+      return [[change, { shared, retainedBy, keepsAll }] as const];
     }),
   );
 }
@@ -76,11 +115,13 @@ const overlaps = (stored: ManagedObject, planned: ManagedObject | undefined): bo
   possibleIdentities(planned).some((name) => possibleIdentities(stored).includes(name));
 
 /**
- * Adjusts an update that leaves its previous object to another step. Its file diffs are dropped, because they show that
- * object being replaced.
+ * Adjusts an update that leaves its previous object, or all the parts that it gives up, to other steps. File diffs and side
+ * effects are dropped if they show a removal that does not happen.
  */
 export function withKeptParts(decision: Decision, kept: KeptParts | undefined): Decision {
-  if (!kept?.shared.isWhole) return decision;
-  const { fileDiffs: _, ...rest } = decision;
-  return { ...rest, ...(rest.needsNoOperationIfShared && { needsNoOperation: true }) };
+  if (!kept?.keepsAll) return decision;
+  const { fileDiffs: _diffs, ...withoutDiffs } = decision;
+  if (!decision.needsNoOperationIfShared) return kept.shared.isWhole ? withoutDiffs : decision;
+  const { besides: _besides, ...withoutEffects } = withoutDiffs;
+  return { ...withoutEffects, needsNoOperation: true };
 }

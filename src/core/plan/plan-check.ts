@@ -32,6 +32,7 @@ import {
   withAdvisorySettings,
   withExplicitSettingsOnly,
 } from "../apply/resource-hook-inputs.ts";
+import { getReleasedParts } from "../claims/shared-parts.ts";
 import {
   deferError,
   deferTrustRequirements,
@@ -137,11 +138,14 @@ export async function checkPlan(
     ];
     const change = { planned, decision, config, prior, priorPrivate };
     const operations = readsHost(kind) ? await forecastOperations(context, kind, change, found) : undefined;
-    const leavesObject =
-      decision.action === "update" && !isNew && stored?.id !== object.id && operations?.length;
-    const ifShared = leavesObject
-      ? await forecastOperations(context, kind, { ...change, shared: { isWhole: true, keys: [] } }, found)
-      : undefined;
+    const shared =
+      decision.action === "update" && !isNew && stored !== undefined && operations?.length
+        ? getReleasedParts(kind, [stored, object], found.realNames)
+        : undefined;
+    const ifShared =
+      shared?.isWhole || shared?.keys.length
+        ? await forecastOperations(context, kind, { ...change, shared }, found)
+        : undefined;
     const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
     // A kind that only manages paths reports the same problems whether or not other steps change the host.
     const alone = others && kind.reach !== "paths" ? checkObject(false) : own;

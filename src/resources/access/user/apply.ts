@@ -11,6 +11,7 @@ import {
   type PlanContext,
   type Script,
   script,
+  subtractStrings,
 } from "../../framework/index.ts";
 import { createHome } from "../shared/accounts/account-files.ts";
 import {
@@ -25,11 +26,16 @@ import type { ShadowEntry, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
 import { parseExpiryDay, type UserSettings } from "./schema.ts";
 
-/** Returns the operations that create, change or delete the user. */
+/**
+ * Returns the operations that create, change or delete the user.
+ *
+ * @param sharedGroups the groups in which other steps still require the user
+ */
 export function applyUser(
   desired: Desired<UserSettings>,
   facts: UserFacts,
   changes?: PlanContext["changes"],
+  sharedGroups: readonly string[] = [],
 ): readonly Operation[] {
   const { name } = desired;
   const problem = findUserProblem(desired, facts) ?? findMissingGroup(desired, facts);
@@ -56,7 +62,7 @@ export function applyUser(
     ...buildPasswdOperations(tools, desired, facts),
     ...buildAccountOperations(tools, `change the user ${name}`, [
       ...joining.map((group) => tools.setMember(group, name, true)),
-      ...leaving.map((group) => tools.setMember(group, name, false)),
+      ...subtractStrings(leaving, sharedGroups).map((group) => tools.setMember(group, name, false)),
       ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry),
     ]),
   ];

@@ -21,6 +21,7 @@ import {
   defineStep,
   findGroupById,
   isDesiredAbsent,
+  listSharedNames,
   mayBeDesiredAbsent,
   nameImport,
   normalizeSlashes,
@@ -82,7 +83,8 @@ export const userKind = defineStep({
     check: checkUserPlan,
     sideEffects: ({ planned, facts, changes }) => ({ text: describeSideEffects(planned, facts, changes) }),
   },
-  apply: ({ desired, facts, changing }) => applyUser(desired, facts, changing?.changes),
+  apply: ({ desired, facts, changing, shared }) =>
+    applyUser(desired, facts, changing?.changes, listSharedNames(shared, "group")),
   delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
   removal: {
     keepsByDefault: true,

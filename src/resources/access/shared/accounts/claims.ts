@@ -20,8 +20,8 @@ interface AccountMemberships {
 
 /** A membership has a key below the user and a key below the group, because either one can list all its memberships. */
 const claimMembership = (user: string, group: string, setting: string): readonly Claim[] => [
-  { key: [`group:${group}`, `member:${user}`], setting },
-  { key: [`user:${user}`, `group:${group}`], setting },
+  { key: [`group:${group}`, `member:${user}`], value: "member", setting },
+  { key: [`user:${user}`, `group:${group}`], value: "member", setting },
 ];
 
 /** Returns the claims of a step that manages a user or a group. */
