@@ -6,6 +6,7 @@
 import {
   asRefusal,
   type Desired,
+  findUsersByPrimaryGroup,
   isDesiredAbsent,
   type Operation,
   type PlanContext,
@@ -69,6 +70,18 @@ export function applyUser(
   return operations.length === 0 || user === undefined
     ? operations
     : [...operations, renewAccountLogins(name)];
+}
+
+/**
+ * Returns the operations that delete the group that is named after a deleted user, if no other account uses it. userdel(8) only
+ * deletes that group while it is still the primary group.
+ */
+export function deleteFormerGroup({ database, user }: UserFacts): readonly Operation[] {
+  const group = user && database.groups.get(user.name);
+  if (group === undefined || findUsersByPrimaryGroup(database, group.gid).length > 0) return [];
+  if (group.members.some((member) => member !== group.name)) return [];
+  const tools = selectAccountTools(database);
+  return buildAccountOperations(tools, `delete the group ${group.name}`, [tools.deleteGroup(group.name)]);
 }
 
 function buildPasswdOperations(

@@ -34,11 +34,14 @@ import {
 import { accountsLock } from "../shared/accounts/account-script-builder.ts";
 import { claimAccount } from "../shared/accounts/claims.ts";
 import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
-import { applyUser } from "./apply.ts";
+import { applyUser, deleteFormerGroup } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";
 import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
 import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
+
+/** Returns the key of the group that is created with a user who has no `group`. */
+const getPrivateGroupKey = (name: string) => [`group:${name}`];
 
 export const userKind = defineStep({
   name: "user",
@@ -62,6 +65,12 @@ export const userKind = defineStep({
         isComplete: settings.append === false,
       }),
     lock: accountsLock,
+    parents: ({ settings: { name, group }, facts: { user, database } }) => [
+      {
+        key: getPrivateGroupKey(name),
+        exists: user !== undefined || group !== null || database.groups.has(name),
+      },
+    ],
     otherPaths: ({ settings: { home } }) => (typeof home === "string" ? [home] : []),
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",
@@ -85,7 +94,11 @@ export const userKind = defineStep({
   },
   apply: ({ desired, facts, changing, shared }) =>
     applyUser(desired, facts, changing?.changes, listSharedNames(shared, "group")),
-  delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
+  delete({ prior, facts, isCreatedParent }) {
+    if (isDesiredAbsent(prior)) return [];
+    const cleanup = isCreatedParent(getPrivateGroupKey(prior.name)) ? deleteFormerGroup(facts) : [];
+    return [...applyUser(asAbsent(prior), facts), ...cleanup];
+  },
   removal: {
     keepsByDefault: true,
     asSettings: () => ({ state: "absent" as const }),
