@@ -113,7 +113,7 @@ export interface PlanRequest {
 }
 
 /**
- * The part of a host that causes an error: the objects at the paths of the step, a missing user or group, or anything
+ * The part of a host that causes an error: the objects at the paths of the step, the users and groups, or anything
  * else.
  */
 export type ProblemCause =
@@ -125,7 +125,11 @@ export type ProblemCause =
       /** The property of the paths that is wrong: one of them is missing, or other users can modify it. Default: any. */
       readonly aspect?: "existence" | "trust";
     }
-  | { readonly type: "account"; readonly name: string };
+  | {
+      readonly type: "account";
+      /** The missing user or group. It is omitted if a change to any account could remove the cause. */
+      readonly name?: string;
+    };
 
 /** An error with which the apply fails unless an earlier change removes its cause. */
 export interface DeferredError {

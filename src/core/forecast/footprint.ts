@@ -120,7 +120,7 @@ export function mayAffect(
   if (change.reach === undefined) return true;
   if (cause.type === "account")
     return change.reach === "accounts"
-      ? change.accounts.includes(cause.name)
+      ? cause.name === undefined || change.accounts.includes(cause.name)
       : mayOverlap(change.paths, accountSources);
   if (cause.type === "paths" && step.reach === "paths")
     return (

@@ -93,8 +93,12 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
   "tree-change-blocked",
 ]);
 
+/** The codes of the errors that depend only on the existing users and groups. */
+const accountErrorCodes: ReadonlySet<string> = new Set(["gid-in-use", "group-in-use", "uid-in-use"]);
+
 /** Adds the possible cause to an error that an earlier change may resolve. */
 export function deferError(error: Diagnostic, found: ReadResult<unknown>, { login }: Session): DeferredError {
+  if (accountErrorCodes.has(error.code)) return { error, cause: { type: "account" } };
   // Whether another user than root can read a path also depends on that user's groups.
   const dependsOnGroups = found.state === "unreadable" && getEffectiveUser(login) !== "root";
   if (!pathErrorCodes.has(error.code)) return { error, cause: { type: "unknown" } };

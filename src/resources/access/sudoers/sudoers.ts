@@ -144,6 +144,7 @@ export const sudoersKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
     lock: fileHooks.lock,
+    reach: "paths",
   },
   read: {
     query,
