@@ -20,6 +20,7 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { createStepApply } from "../apply/apply-step.ts";
 import { decideOperations } from "../apply/converge.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
 import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -106,9 +107,6 @@ export function deferError(error: Diagnostic, found: ReadResult<unknown>, { logi
     error.code === "file-not-found" ? "existence" : error.failureCause === "unsafe-path" && "trust";
   return { error, cause: { type: "paths", dependsOnGroups, ...(aspect && { aspect }) } };
 }
-
-const getEffectiveUser = ({ become, becomeUser, user }: Session["login"]): string =>
-  become ? becomeUser : user;
 
 /** Returns the errors with which the operations would fail if an earlier change let other users modify their paths. */
 export const deferTrustRequirements = (

@@ -13,7 +13,7 @@ import {
   rollBackAbandonedChange,
   rollbackDirectory,
 } from "../../host/shell/unconfirmed-change.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
+import { HostError } from "../../host/ssh/index.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
 import {
   buildSshdRestart,
@@ -33,6 +33,7 @@ import {
   rollBack,
 } from "../access/pending-change.ts";
 import { type OperationRunState, performOperations } from "../apply/perform-operations.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
 import { invalidContentError, listFindings } from "./guard-diagnostics.ts";
@@ -75,11 +76,10 @@ async function modifyAndTest<T>(
   // These scripts leave the step's object alone, so they do not count as its progress.
   const run = (purpose: string, body: Script) =>
     performOperations(session, [quickScript(purpose, body)], { ...progress });
-  const pending = createPendingChange(
-    session,
-    guards.length === 0 ? 0 : maxOtherPorts,
-    isPrivileged(session),
-  );
+  // A local session has no authenticated user, so it counts as root only with `become`.
+  const isPrivileged =
+    getEffectiveUser({ ...session.login, user: session.access.current()?.user }) === "root";
+  const pending = createPendingChange(session, guards.length === 0 ? 0 : maxOtherPorts, isPrivileged);
   const doneBefore = progress.done;
   const undo = async () => {
     const { isRestored, text } = await rollBack(session, pending);
@@ -126,9 +126,6 @@ async function modifyAndTest<T>(
   await run("confirm the change", confirmChange(pending));
   return result;
 }
-
-const isPrivileged = ({ login, access }: Session): boolean =>
-  (login.become ? login.becomeUser : access.current()?.user) === "root";
 
 /** Checks whether restoring the guarded paths undoes the whole step. */
 const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>

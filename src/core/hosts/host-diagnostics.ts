@@ -10,6 +10,7 @@ import type { HostError, HostErrorCode, SshLoginSettings } from "../../host/ssh/
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { getEffectiveUser } from "./effective-user.ts";
 import { type ProviderSshSettings, resolveConfiguredLogin } from "./resolve-ssh-settings.ts";
 
 const titles: Readonly<Record<HostErrorCode, DiagnosticCodeAndSummary>> = {
@@ -146,11 +147,11 @@ const isPermissionProblem = ({ detail, failureCause }: Diagnostic): boolean =>
  * already root.
  */
 export function withPermissionAdvice<T extends Diagnostic>(
-  { user, become, becomeUser }: Pick<SshLoginSettings, "user" | "become" | "becomeUser">,
+  login: Pick<SshLoginSettings, "user" | "become" | "becomeUser">,
   diagnostic: T,
 ): T {
-  if (!isPermissionProblem(diagnostic) || (become ? becomeUser : user) === "root") return diagnostic;
-  const advice = become
+  if (!isPermissionProblem(diagnostic) || getEffectiveUser(login) === "root") return diagnostic;
+  const advice = login.become
     ? "The operation ran as the become user. Give that user access, or change become_user in the ssh block."
     : "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
   return { ...diagnostic, detail: `${diagnostic.detail}\n${advice}` };
