@@ -14,12 +14,8 @@ import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../val
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import {
-  findDeclaredChange,
-  mayBeUnconfirmed,
-  protectTogether,
-  rollBackAbandoned,
-} from "../guards/perform-guarded.ts";
+import { findDeclaredChange, mayBeUnconfirmed, rollBackAbandoned } from "../guards/perform-guarded.ts";
+import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
@@ -154,14 +150,15 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   if (moved && !recreate) await assertUnchangedSincePlan(context, kind, session, request);
   reportBegin(work, { found, machine, recreate });
   const localRequest = dropPriorIfMoved(request, recreate);
-  const local = { ...work, request: localRequest };
+  // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.
+  const local = { ...work, request: localRequest, isProtected: guarded !== undefined };
   const modify = () =>
     converge(local, found).then(
       (result) => applyLaterEdits(local, result),
       (error) => reapplyLaterEdits(local, error),
     );
   const outcome = await settle(
-    guarded !== undefined ? protectTogether(work, guarded, progress, modify) : modify(),
+    guarded !== undefined ? protectChange(work, guarded, progress, modify) : modify(),
   );
   const started =
     outcome.status === "fulfilled"

@@ -2,7 +2,6 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepOperationsOutcome } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
@@ -12,11 +11,11 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
+import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
 import { assertAdoptable } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
-import type { ProviderContext } from "../provider-context.ts";
 import { type AnyStepImplementation, exactNames } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
@@ -46,10 +45,7 @@ export const getIgnoredSettings = (
 ): ReadonlySet<string> => findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
 
 /** The inputs and progress of applying one step to one host. */
-export interface StepApplyContext {
-  readonly context: ProviderContext;
-  readonly session: Session;
-  readonly kind: AnyStepImplementation;
+export interface StepApplyContext extends GuardedStep {
   readonly desired: PlainObject;
   readonly request: ApplyRequest;
   readonly progress: OperationRunState & RunningCommandCheckOptions;

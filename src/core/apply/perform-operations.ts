@@ -48,8 +48,6 @@ export interface OperationRunState extends OperationProgress {
   readonly note?: DiagnosticCallback;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
-  /** Whether the operations are already part of an unconfirmed change. Defaults to false. */
-  isProtected?: boolean;
 }
 
 /** The text that replaces sensitive output in messages. */

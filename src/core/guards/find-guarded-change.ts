@@ -19,6 +19,8 @@ export interface GuardedStep {
   readonly context: ProviderContext;
   readonly session: Session;
   readonly kind: AnyStepImplementation;
+  /** Whether the step already runs inside an unconfirmed change. Defaults to false. */
+  readonly isProtected?: boolean;
 }
 
 /** The guarded objects that a step can change. */

@@ -62,7 +62,7 @@ export async function performGuarded(
   onLastQueued?: () => void,
 ): Promise<readonly CommandResponse[]> {
   const { context, session } = step;
-  const change = progress.isProtected ? undefined : await findChangeToProtect(step, object, operations);
+  const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);
   if (change === undefined)
     return performOperations(session, operations, progress, onLastQueued).finally(() => {
       if (operations.some((one) => one.do === "trial")) forgetGuardedPaths(context, session);
@@ -82,24 +82,6 @@ export const findDeclaredChange = (
   object: PlainObject,
 ): Promise<GuardedChange | undefined> =>
   isMount(step.kind) ? Promise.resolve(undefined) : findGuardedChange(step, object, [], testableGuards);
-
-/**
- * Runs a delivery and its later edits as one unconfirmed change. The file is neither tested nor loaded in between,
- * because it may need the edits to allow the login.
- */
-export async function protectTogether<T>(
-  step: GuardedStep,
-  change: GuardedChange,
-  progress: OperationRunState,
-  modify: () => Promise<T>,
-): Promise<T> {
-  progress.isProtected = true;
-  try {
-    return await protectChange(step, change, progress, modify);
-  } finally {
-    progress.isProtected = false;
-  }
-}
 
 /** Checks whether an apply of the step can be an unconfirmed change, which a killed run would leave pending. */
 export const mayBeUnconfirmed = async (step: GuardedStep, object: PlainObject): Promise<boolean> =>

@@ -97,7 +97,8 @@ async function applyEdits(
   return isComplete;
 }
 
-async function applyEdit({ context, session, progress }: StepApplyContext, edit: LaterEdit): Promise<void> {
+async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void> {
+  const { context, session, progress } = work;
   const step = toEditStep(context.kinds, edit);
   if (step === undefined) return;
   const { kind, object, amends } = step;
@@ -108,7 +109,7 @@ async function applyEdit({ context, session, progress }: StepApplyContext, edit:
   if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
   beginWriting(context, session);
   await context.restarts.track(getHostIdentity(session), undefined, () =>
-    performGuarded({ context, session, kind }, object, operations, progress),
+    performGuarded({ ...work, kind }, object, operations, progress),
   );
 }
 
