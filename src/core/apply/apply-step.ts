@@ -14,7 +14,8 @@ import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../val
 import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { findDeclaredChange, mayBeUnconfirmed, rollBackAbandoned } from "../guards/perform-guarded.ts";
+import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
+import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -131,14 +132,16 @@ interface InitialHostState {
 
 /** Rolls back an abandoned change first. The plan may have seen its content, so the object need no longer exist. */
 async function withoutAbandonedChange(work: StepApplyContext): Promise<StepApplyContext> {
-  const hasRolledBack = (await mayBeUnconfirmed(work, work.desired)) && (await rollBackAbandoned(work));
-  return hasRolledBack ? { ...work, request: { ...work.request, adopts: false } } : work;
+  return (await rollBackAbandoned(work)) ? { ...work, request: { ...work.request, adopts: false } } : work;
 }
 
 async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
-  const work = await withoutAbandonedChange(planned);
+  const declared = await findDeclaredChange(planned, planned.desired);
+  const work = mayBeUnconfirmed(planned, planned.desired, declared)
+    ? await withoutAbandonedChange(planned)
+    : planned;
   const { context, session, kind, desired, request, progress } = work;
-  const guarded = hasLaterEdits(request.planned) ? await findDeclaredChange(work, desired) : undefined;
+  const guarded = hasLaterEdits(request.planned) ? declared : undefined;
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([

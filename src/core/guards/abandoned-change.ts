@@ -1,11 +1,17 @@
 /** @module Handles the unconfirmed change that a killed run has left on a host. */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { lines, script } from "../../host/shell/script.ts";
+import { isChangeUnconfirmed, rollBackAbandonedChange } from "../../host/shell/unconfirmed-change.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import {
   buildUnconfirmedChangeScript,
   hasUnconfirmedChange,
 } from "../../resources/framework/accounts/ssh-connection.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
+import { mayChangeOwnLogin } from "./kind-safeguards.ts";
+import { withRollbackLock } from "./protect-change.ts";
 import { querySections } from "./query-sections.ts";
 
 /**
@@ -21,4 +27,30 @@ export async function warnAboutUnconfirmedChange(session: Session): Promise<read
   const detail =
     "Another run has changed a protected file and has not confirmed the change, so the plan cannot determine the result of this step. The apply first rolls that change back. If it then has to change the file, it tests the result and fails if the login no longer works. For an exact plan, run plan again in a minute.";
   return [warningDiagnostic("unconfirmed-change", "Host has an unconfirmed change", detail)];
+}
+
+/**
+ * Checks whether an apply of the step can be an unconfirmed change, which a killed run would leave pending.
+ *
+ * @param declared the result of `findDeclaredChange`
+ */
+export const mayBeUnconfirmed = (
+  { kind, session }: GuardedStep,
+  object: PlainObject,
+  declared: GuardedChange | undefined,
+): boolean => declared !== undefined || mayChangeOwnLogin(kind, object, session);
+
+/**
+ * Rolls back the unconfirmed change of a killed run, and returns whether there was one. Call it before a guarded object
+ * is read, because the step would otherwise accept content that no login has tested and that the host's timer is about
+ * to revert.
+ *
+ * @throws HostError if the host cannot be reached
+ */
+export async function rollBackAbandoned(step: GuardedStep): Promise<boolean> {
+  const body = lines([script`if ${isChangeUnconfirmed}; then echo pending; fi`, rollBackAbandonedChange]);
+  const { stdout } = await withRollbackLock(step, () =>
+    step.session.mutate(body, { purpose: "roll back an unconfirmed change" }),
+  );
+  return stdout.length > 0;
 }

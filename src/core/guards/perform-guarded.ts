@@ -1,5 +1,3 @@
-import { lines, script } from "../../host/shell/script.ts";
-import { isChangeUnconfirmed, rollBackAbandonedChange } from "../../host/shell/unconfirmed-change.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import { allGuards } from "../../resources/index.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -12,8 +10,8 @@ import {
   listStepPaths,
 } from "./find-guarded-change.ts";
 import { forgetGuardedPaths } from "./guarded-paths.ts";
-import { isMount, mayChangeOwnLogin } from "./kind-safeguards.ts";
-import { protectChange, withRollbackLock } from "./protect-change.ts";
+import { isMount } from "./kind-safeguards.ts";
+import { protectChange } from "./protect-change.ts";
 
 /** The guards whose objects an apply can test. */
 const testableGuards = allGuards.filter(({ protects, hasValidator }) => protects === "login" || hasValidator);
@@ -82,23 +80,3 @@ export const findDeclaredChange = (
   object: PlainObject,
 ): Promise<GuardedChange | undefined> =>
   isMount(step.kind) ? Promise.resolve(undefined) : findGuardedChange(step, object, [], testableGuards);
-
-/** Checks whether an apply of the step can be an unconfirmed change, which a killed run would leave pending. */
-export const mayBeUnconfirmed = async (step: GuardedStep, object: PlainObject): Promise<boolean> =>
-  mayChangeOwnLogin(step.kind, object, step.session) ||
-  (await findDeclaredChange(step, object)) !== undefined;
-
-/**
- * Rolls back the unconfirmed change of a killed run, and returns whether there was one. Call it before a guarded object
- * is read, because the step would otherwise accept content that no login has tested and that the host's timer is about
- * to revert.
- *
- * @throws HostError if the host cannot be reached
- */
-export async function rollBackAbandoned(step: GuardedStep): Promise<boolean> {
-  const body = lines([script`if ${isChangeUnconfirmed}; then echo pending; fi`, rollBackAbandonedChange]);
-  const { stdout } = await withRollbackLock(step, () =>
-    step.session.mutate(body, { purpose: "roll back an unconfirmed change" }),
-  );
-  return stdout.length > 0;
-}

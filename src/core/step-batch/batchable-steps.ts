@@ -6,7 +6,8 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApplyContext } from "../apply/converge.ts";
-import { findChangeToProtect, mayBeUnconfirmed } from "../guards/perform-guarded.ts";
+import { mayBeUnconfirmed } from "../guards/abandoned-change.ts";
+import { findChangeToProtect, findDeclaredChange } from "../guards/perform-guarded.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -84,7 +85,8 @@ async function decideMember(
   if (found === undefined) return undefined;
   const decided = await decideOperations(work, found);
   // A change to a guarded object must be tested before the next step starts.
-  if (await mayBeUnconfirmed(work, decided.desired)) return undefined;
+  if (mayBeUnconfirmed(work, decided.desired, await findDeclaredChange(work, decided.desired)))
+    return undefined;
   if (await findChangeToProtect(work, decided.desired, decided.operations)) return undefined;
   const operations = batching!.merge ? decided.operations : await prepareForPipeline(decided.operations);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
