@@ -131,6 +131,10 @@ async function modifyAndTest<T>(
 const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>
   declared.every((path) => paths.some((saved) => isWithin(path, saved)));
 
+/**
+ * Returns the script that saves the guarded paths and starts the change. It first rolls back an abandoned change, because
+ * `rollBackAbandoned` does not run for a removal or an undeclared path, and releases the lock before this script runs.
+ */
 function buildBeginning(change: GuardedChange, pending: PendingChange): Script {
   const { save, restore } = buildSnapshot(change, pending.directory);
   const undo = script`${restore}
