@@ -79,7 +79,7 @@ export function withConflictChecksPerWalk(provider: Provider): Provider {
 function toConflictEntry(
   { schema }: Provider,
   { type, config }: PlanRequest,
-  { planned, editedContent }: PlanResponse,
+  { planned, currentFiles }: PlanResponse,
   realNames: RealNames | undefined,
 ) {
   const kind = schema.resources.get(type)!;
@@ -97,7 +97,7 @@ function toConflictEntry(
     marks: [],
     subject: { address: `${type} "${String(id)}" (${settings.join(", ")})` },
     wanted,
-    editedContent,
+    currentFiles,
     ...(realNames === undefined ? {} : { realNames }),
   };
 }

@@ -9,6 +9,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
+import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
@@ -151,10 +152,10 @@ export interface PlanResponse {
   /** The errors that are missing from `diagnostics`, or are warnings there, because other changes may resolve them. */
   readonly deferredErrors?: readonly DeferredError[];
   /**
-   * The current content of the file that the step edits, if the step has a planned change. It is only used to detect
-   * conflicting edits, and must never be shown or saved.
+   * The files that the planned change edits, as they are now. They are only used to compare the edits of one file, and
+   * must never be shown or saved.
    */
-  readonly editedContent?: Buffer | undefined;
+  readonly currentFiles?: EditedFiles | undefined;
   /** Whether the change was planned without reading the host because the host was unreachable. Defaults to false. */
   readonly unseen?: boolean;
   /**

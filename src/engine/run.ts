@@ -11,6 +11,7 @@ import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
+import { collectFileDiffs, restoreFileDiffs } from "./plan/sequenced-file-diffs.ts";
 import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
 import {
   applyCountMoves,
@@ -142,11 +143,14 @@ async function planUnderLock(
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
   const diagnostics = [...decided.plan.diagnostics, ...runOnceWarnings(decided.plan, loaded, options)];
-  const run = createPlannedRun(options, loaded, lock, store, {
-    ...decided,
-    plan: { ...decided.plan, diagnostics },
-  });
-  return recorded === undefined ? run : { ...run, save: createPlanSaver(options, loaded, store, recorded) };
+  const plan = {
+    ...(saved?.fileDiffs ? restoreFileDiffs(decided.plan, saved.fileDiffs) : decided.plan),
+    diagnostics,
+  };
+  const run = createPlannedRun(options, loaded, lock, store, { ...decided, plan });
+  return recorded === undefined
+    ? run
+    : { ...run, save: createPlanSaver(options, loaded, store, recorded, plan) };
 }
 
 /** Returns the state to plan from, after moves and imports have been applied. */
@@ -193,6 +197,7 @@ const createPlanSaver =
     { planTime }: LoadedConfiguration,
     { identity }: StateStore,
     { responses }: RecordingProvider,
+    plan: Plan,
   ): NonNullable<RunAwaitingApply["save"]> =>
   (path) =>
     writeSavedPlan(path, {
@@ -201,6 +206,7 @@ const createPlanSaver =
       options: getOptionsToSave(options),
       planTime,
       answers: responses(),
+      fileDiffs: collectFileDiffs(plan),
     });
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */

@@ -5,7 +5,7 @@
 
 /** A run of adjacent changed lines. The lines have no line endings. */
 export interface FileDiffHunk {
-  /** The number of the first removed line in the current file. For an insertion, the line that it precedes. */
+  /** The number of the first removed line before the change. For an insertion, the line that it precedes. */
   readonly line: number;
   readonly removed: readonly string[];
   readonly added: readonly string[];
@@ -14,7 +14,7 @@ export interface FileDiffHunk {
 /** The reason why a plan shows only the number of changed lines. */
 export type HiddenDiffReason = "private" | "sensitive" | "too_large";
 
-/** The change that one step makes to one file, relative to the file's content at the time of the plan. */
+/** The change that one step makes to one file, after the earlier edits of the same plan. */
 export interface FileDiff {
   /** The path of the file. It is undefined if it contains a sensitive value. */
   readonly path?: string;

@@ -21,15 +21,15 @@ const isSatisfied = (editor: FileEditor<Claimant>, content: Buffer | undefined):
  * steps has a planned change, because all other edits are known to hold.
  */
 export function findEditConflicts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
-  if (instances.every(({ editedContent }) => editedContent === undefined)) return [];
+  if (instances.every(({ currentFiles }) => currentFiles === undefined)) return [];
   return [...groupBy(instances.flatMap(getFileEditors), ({ file }) => file).values()].flatMap((editors) => {
-    const content = editors.find(({ instance }) => instance.editedContent)?.instance.editedContent;
-    if (content === undefined || editors.length < 2) return [];
+    const [current] = editors.flatMap(({ instance, path }) => instance.currentFiles?.[path] ?? []);
+    if (current === undefined || editors.length < 2) return [];
     // A step has more predecessors than every step that it depends on.
     const rank = ({ instance }: PlannedEditor) => instance.loaded?.allPredecessors.length ?? 0;
     const pair = findConflictingPair(
       editors.toSorted((a, b) => rank(a) - rank(b)),
-      content,
+      current.content ?? Buffer.alloc(0),
     );
     return pair === undefined ? [] : [editConflictError(...pair)];
   });

@@ -57,7 +57,7 @@ export function createConflictIndex(): ObjectConflictDetector {
         for (const name of known) entries.set(name, (entries.get(name) ?? new Set()).add(one));
       }
       const isCrowded = others.length > maxComparedEdits;
-      const prepare = (one: PlannedInstance) => (isCrowded ? { ...one, editedContent: undefined } : one);
+      const prepare = (one: PlannedInstance) => (isCrowded ? { ...one, currentFiles: undefined } : one);
       return others.flatMap((other) => findConflicts([other.instance, instance].map(prepare), false));
     },
   };

@@ -2,6 +2,7 @@
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -44,8 +45,8 @@ export interface PlannedInstance {
    * the planned value.
    */
   readonly wanted?: ReadonlySet<string>;
-  /** See `PlanResponse.editedContent`. */
-  readonly editedContent?: Buffer | undefined;
+  /** See `PlanResponse.currentFiles`. */
+  readonly currentFiles?: EditedFiles | undefined;
   /** See `Provider.listDeliveredFiles`. It is only set if another instance may replace one of the files. */
   readonly deliveredFiles?: ReadonlySet<string> | undefined;
 }

@@ -111,7 +111,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
           : ownPrivate,
         (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
-      ...getEditedContent(kind, checkResult),
+      ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
       ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
       ...(checkResult.unseen ? { unseen: true } : {}),
       ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
@@ -163,11 +163,18 @@ function getKeepDecision(
   return keeps === undefined ? {} : { keeps };
 }
 
-/** Returns the content of the file that a step edits, if the plan has read it. A missing file counts as empty. */
-function getEditedContent(kind: Kind, { facts }: PlanCheckResult): Pick<PlanResponse, "editedContent"> {
-  if (kind.role === "action" || kind.fileEdit === undefined || facts === undefined) return {};
+/** Returns the files that the stored and the planned object of a step edit, if the plan has read them. */
+function getCurrentFiles(
+  kind: Kind,
+  ...reads: readonly (readonly [object: Value, facts: unknown])[]
+): Pick<PlanResponse, "currentFiles"> {
+  if (kind.role === "action" || kind.fileEdit === undefined) return {};
+  const { getPath } = kind.fileEdit;
   // The cast is safe because only a kind whose facts are a `TextFile` has `fileEdit`.
-  return { editedContent: (facts as TextFile).content ?? Buffer.alloc(0) };
+  const files = reads.flatMap(([object, facts]) =>
+    facts === undefined ? [] : [[getPath(plainObject(object)), facts as TextFile] as const],
+  );
+  return files.length === 0 ? {} : { currentFiles: Object.fromEntries(files) };
 }
 
 /** Checks whether bringing an object into its planned state deletes data. */

@@ -91,7 +91,7 @@ async function diffRemoval(
   session: Session,
   prior: Value,
   data: PrivateData,
-): Promise<Pick<PlanCheckResult, "fileDiffs" | "needsNoOperation">> {
+): Promise<Pick<PlanCheckResult, "fileDiffs" | "needsNoOperation" | "facts">> {
   if (kind.diffFiles === undefined) return {};
   const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
   if (found.state !== "present") return {};
@@ -103,7 +103,11 @@ async function diffRemoval(
     needsNoOperation = operations.length === 0;
     return operations;
   });
-  return { fileDiffs: fileDiffs.map((diff) => ({ ...diff, isRemoval: true })), needsNoOperation };
+  return {
+    fileDiffs: fileDiffs.map((diff) => ({ ...diff, isRemoval: true })),
+    needsNoOperation,
+    facts: found.facts,
+  };
 }
 
 interface StoredObjectRemoval {

@@ -129,7 +129,7 @@ interface ProviderPlanInput extends EvaluatedInstanceConfig {
 }
 
 function toPlannedInstance(
-  { final }: ProviderPlanResponses,
+  { first, final }: ProviderPlanResponses,
   {
     instance,
     config,
@@ -165,7 +165,9 @@ function toPlannedInstance(
     accesses,
     wanted: enforcedSettings(type.schema, config),
     ...(realNames === undefined ? {} : { realNames }),
-    ...(final.editedContent && { editedContent: final.editedContent }),
+    ...((first.currentFiles ?? final.currentFiles) && {
+      currentFiles: { ...first.currentFiles, ...final.currentFiles },
+    }),
     ...(final.deferredErrors && { deferredErrors: final.deferredErrors }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),
   };

@@ -1,6 +1,6 @@
 /** @module Defines the plan for one instance and converts it to the change that is shown to the user. */
 
-import type { DeferredError, RealNames } from "../../core/index.ts";
+import type { DeferredError, PlanResponse, RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
@@ -60,8 +60,8 @@ export interface PlannedInstance {
   readonly realNames?: RealNames;
   /** The names of the settings that an apply restores to their configured values if they drift on the host. */
   readonly wanted?: ReadonlySet<string>;
-  /** See `PlanResponse.editedContent`. */
-  readonly editedContent?: Buffer;
+  /** See `PlanResponse.currentFiles`. */
+  readonly currentFiles?: PlanResponse["currentFiles"];
   /** See `PlanResponse.deferredErrors`. */
   readonly deferredErrors?: readonly DeferredError[];
   /** True if the object is to be created and its host was unreachable during planning. */
@@ -87,8 +87,10 @@ export interface PlannedDataSourceRead {
 export const objectName = ({
   subject: { address },
   deposed,
-}: Pick<PlannedInstance, "subject" | "deposed">): string =>
-  deposed === undefined ? address : `${address} (deposed object ${deposed})`;
+}: {
+  readonly subject: Pick<InstanceIdentity, "address">;
+  readonly deposed?: string | undefined;
+}): string => (deposed === undefined ? address : `${address} (deposed object ${deposed})`);
 
 /**
  * Marks the sensitive attributes of an object. Null and missing attributes stay unmarked, because they contain nothing

@@ -27,6 +27,7 @@ import {
 } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
 import { hideSensitiveFileDiffs } from "./sensitive-file-diffs.ts";
+import { sequenceFileDiffs } from "./sequenced-file-diffs.ts";
 import type { MovedInstancesByAddress } from "./stored/moved-blocks.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
@@ -122,8 +123,10 @@ export function assemblePlan(
     mode,
     isPartial: selection.isPartial,
     changes: hideSensitiveFileDiffs(
-      [...deletes, ...others]
-        .map((instance) => keepIfShared(instance, shared))
+      sequenceFileDiffs(
+        [...deletes, ...others].map((instance) => keepIfShared(instance, shared)),
+        getKeptParts,
+      )
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
     ),
@@ -156,13 +159,15 @@ export function assemblePlan(
 
 /**
  * Converts newly planned instances to changes that can be displayed while planning is still in progress. Replacements
- * are omitted, and so are edits of files, whose diffs may have to be hidden because of an instance that is planned later.
+ * are omitted, and so are edits of files, whose diffs can depend on an instance that is planned later.
  */
 export function toPlanPart(
   planning: PlannerWorkingState,
   instances: readonly PlannedInstance[],
 ): StreamedResourceChanges {
-  const settled = instances.filter(({ decision }) => decision.action !== "replace" && !decision.fileDiffs);
+  const settled = instances.filter(
+    ({ decision, currentFiles }) => decision.action !== "replace" && !decision.fileDiffs && !currentFiles,
+  );
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
   const others = [...referred].flatMap((address) => planning.planned.get(address) ?? []);
   return {

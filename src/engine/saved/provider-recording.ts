@@ -259,7 +259,7 @@ const serializePlanResponse = ({
   planned,
   private: privateData,
   decision,
-  editedContent: _,
+  currentFiles: _,
   ...rest
 }: PlanResponse) => ({
   ...rest,

@@ -14,6 +14,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
+import type { FileDiffsByObject } from "../plan/sequenced-file-diffs.ts";
 import type { Plan } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import type { StateVersionIdentity } from "../state/store.ts";
@@ -37,6 +38,8 @@ export interface SavedPlan {
   /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
   readonly planTime: Date;
   readonly answers: readonly RecordedResponse[];
+  /** The diffs as they were shown. They cannot be recomputed, because the responses omit the content of the files. */
+  readonly fileDiffs?: FileDiffsByObject;
 }
 
 /** Returns the checksums of all plug-in programs as one string, which is empty if no plug-ins are loaded. */

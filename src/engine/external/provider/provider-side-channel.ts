@@ -118,7 +118,7 @@ export interface ProviderSideChannel {
  * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
  * the same object.
  */
-export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "editedContent"> &
+export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "currentFiles"> &
   Pick<PlanResponse, "deferredErrors">;
 
 /**
@@ -225,7 +225,7 @@ export function createProviderLog(
           wants.set(objectKey(request.type, response.planned), {
             wanted: enforcedSettings(schema, request.config),
             ...(real === undefined ? {} : { realNames: real }),
-            ...(response.editedContent && { editedContent: response.editedContent }),
+            ...(response.currentFiles && { currentFiles: response.currentFiles }),
             ...(response.deferredErrors && { deferredErrors: response.deferredErrors }),
           });
         }

@@ -61,6 +61,7 @@ export async function planDelete(
     marks: [],
     decision: { ...response.decision, action: "delete", reasons: [reason] },
     accesses: [],
+    ...(response.currentFiles && { currentFiles: response.currentFiles }),
   };
 }
 

@@ -12,17 +12,30 @@ export type EditedFiles = Readonly<Record<string, TextFile>>;
 
 /** Returns the diff of each file that the operations write or delete. Files that they leave unchanged are omitted. */
 export function diffEditedFiles(files: EditedFiles, operations: readonly Operation[]): readonly FileDiff[] {
-  if (operations.some((operation) => operation.do === "refuse")) return [];
   return Object.entries(files).flatMap(([path, old]) => {
-    const last = operations.findLast((one) =>
-      one.do === "put" ? one.path === path : one.do === "script" && one.deletesFile === path,
-    );
+    const last = findLastWrite(path, operations);
     if (last === undefined) return [];
     if (last.do !== "put") return [diffFile(path, old, undefined, old.file?.mode)];
     if (!Buffer.isBuffer(last.content) || old.content?.equals(last.content)) return [];
     return [diffFile(path, old, last.content, old.file?.mode ?? last.mode)];
   });
 }
+
+/** Returns the file as the operations leave it. An existing file keeps its metadata, which decides whether it is private. */
+export function getFileAfter(path: string, old: TextFile, operations: readonly Operation[]): TextFile {
+  const last = findLastWrite(path, operations);
+  if (last === undefined) return old;
+  if (last.do !== "put") return { ...old, content: undefined };
+  return Buffer.isBuffer(last.content) ? { ...old, content: last.content } : old;
+}
+
+/** Returns the operation that determines the final content of a file, or undefined if there is none or one is refused. */
+const findLastWrite = (path: string, operations: readonly Operation[]): Operation | undefined =>
+  operations.some((operation) => operation.do === "refuse")
+    ? undefined
+    : operations.findLast((one) =>
+        one.do === "put" ? one.path === path : one.do === "script" && one.deletesFile === path,
+      );
 
 function diffFile(path: string, old: TextFile, next: Buffer | undefined, mode: number | undefined): FileDiff {
   const hunks = findHunks(splitLines(old.content ?? Buffer.alloc(0)), splitLines(next ?? Buffer.alloc(0)));

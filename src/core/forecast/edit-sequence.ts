@@ -1,0 +1,135 @@
+/**
+ * @module Computes the diffs of a file that a plan changes more than once (G3). The provider compares each edit with the
+ * current file, which misses their combined effects, such as a mapping that is removed with the last of its keys.
+ */
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { type EditedFiles, getFileAfter } from "../../resources/framework/text/file-diffs.ts";
+import type { TextFile } from "../../resources/framework/text/text-file.ts";
+import { kinds } from "../../resources/index.ts";
+import { type FileDiff, hideFileDiff } from "../../revision/file-diff.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { getFootprint } from "./footprint.ts";
+
+/** A planned change of a step that edits part of a file. Its values must not have sensitivity marks. */
+export interface EditChange extends PlannedObjectChange {
+  /** See `PlanResponse.currentFiles`. */
+  readonly currentFiles: EditedFiles;
+  /** The private data of the stored object. */
+  readonly priorPrivate: Uint8Array;
+  /** Whether an update leaves its previous object to another step. */
+  readonly leavesPrior: boolean;
+  readonly realNames?: RealNames | undefined;
+}
+
+/** The half of a change that edits a file: either the removal of the old part or the write of the new one. */
+interface Edit<C> {
+  readonly change: C;
+  readonly isRemoval: boolean;
+  readonly kind: AnyStepImplementation;
+  readonly object: PlainObject;
+  /** A key that identifies the file by its resolved path and its host. */
+  readonly file: string;
+  readonly current: TextFile;
+  readonly getOperations: (known: PlainObject, facts: TextFile) => readonly Operation[];
+}
+
+/**
+ * Applies the edits of each file to a copy of its content, in the order of the apply.
+ *
+ * @param changes the deletions, followed by the other changes in dependency order, with shared objects marked as kept
+ * @returns the diffs of the changes that edit a file which is edited more than once
+ */
+export function diffEditsInSequence<C extends EditChange>(
+  changes: readonly C[],
+): ReadonlyMap<C, readonly FileDiff[]> {
+  if (isCheckoutUntrusted()) return new Map();
+  const edits = listEdits(changes);
+  const byFile = groupBy(edits, ({ file }) => file);
+  const diffs = new Map<C, FileDiff[]>();
+  for (const { change, file } of edits) if (byFile.get(file)!.length > 1) diffs.set(change, []);
+  const [edited, privateFiles] = [new Map<string, TextFile>(), new Set<string>()];
+  for (const { change, isRemoval, kind, object, file, current, getOperations } of edits) {
+    if (!diffs.has(change)) continue;
+    const facts = edited.get(file) ?? current;
+    const own = kind.diffFiles!(facts, object, (known) => {
+      const operations = getOperations(known, facts);
+      edited.set(file, getFileAfter(kind.fileEdit!.getPath(object), facts, operations));
+      return operations;
+    });
+    for (const diff of own) {
+      // Only the diff that creates a file reflects the mode that the file gets.
+      if (diff.hidden === "private") privateFiles.add(file);
+      const visible = privateFiles.has(file) ? hideFileDiff(diff, "private") : diff;
+      diffs.get(change)!.push({ ...visible, ...(isRemoval && { isRemoval }) });
+    }
+  }
+  return diffs;
+}
+
+/** Lists the edits in the order of the apply (rule X7). */
+function listEdits<C extends EditChange>(changes: readonly C[]): readonly Edit<C>[] {
+  const withAction = (action: string) => changes.filter(({ decision }) => decision.action === action);
+  const replaced = withAction("replace").toReversed();
+  return [
+    ...withAction("delete").flatMap(toRemoval),
+    ...replaced.filter(({ decision }) => !decision.createFirst).flatMap(toRemoval),
+    ...changes.flatMap((change) =>
+      change.decision.action === "update" && removesObject(change) === "yes"
+        ? toRemoval(change)
+        : toWrite(change),
+    ),
+    ...replaced.filter(({ decision }) => decision.createFirst).flatMap(toRemoval),
+  ];
+}
+
+function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
+  if (change.decision.keeps !== undefined) return [];
+  return locateEdit(change, change.before).map((edit) => {
+    const { kind } = edit;
+    const data = decodePrivate(kind.schema, change.priorPrivate);
+    return {
+      ...edit,
+      isRemoval: true,
+      object: withExplicitSettingsOnly(kind, plainObject(lastApplied(change.before, data)), data),
+      getOperations: (known, facts) =>
+        kind.remove(known, { state: "present", facts }, data.holderMade, undefined, data.parents),
+    };
+  });
+}
+
+function toWrite<C extends EditChange>(change: C): readonly Edit<C>[] {
+  const { decision, before, after, leavesPrior } = change;
+  const hasPrior = decision.action === "update" && !wasSkipped(getFields(before)) && !leavesPrior;
+  return locateEdit(change, after).map((edit) => ({
+    ...edit,
+    isRemoval: false,
+    getOperations: (known, facts) =>
+      edit.kind.operate(known, { state: "present", facts }, hasPrior ? plainObject(before) : undefined),
+  }));
+}
+
+/** Finds the file that a stored or planned object edits. The list is empty if the plan has not read that file. */
+function locateEdit<C extends EditChange>(change: C, value: Value) {
+  const kind = kinds.get(change.type);
+  if (kind?.role !== "step" || kind.fileEdit === undefined || kind.diffFiles === undefined) return [];
+  if (isNull(value) || wasSkipped(getFields(value))) return [];
+  const object = plainObject(value);
+  const path = kind.fileEdit.getPath(object);
+  const current = change.currentFiles[path];
+  const { host } = getFootprint(change.type, value, undefined);
+  if (current === undefined || host === undefined) return [];
+  const file = `${removeExtraSlashes(change.realNames?.[path] ?? path)} ${host}`;
+  return [{ change, kind, object, file, current }];
+}

@@ -1,0 +1,48 @@
+/** Tests the plans of several edits of one file. */
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { Plan } from "../../src/engine/plan.ts";
+import { listFileDiffs } from "../../src/revision/plan-decision.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
+
+let embedded: EmbeddedFixture;
+const conf = () => join(embedded.host.root, "conf");
+beforeEach(async () => {
+  embedded = await createEmbeddedFixture();
+  chmodSync(embedded.host.root, 0o755);
+});
+afterEach(() => embedded.remove());
+
+const step = (name: string, kind: string, ...settings: string[]) =>
+  `step "${name}" {\n${kind} {\npath = "${conf()}"\n${settings.join("\n")}\n}\n}\n`;
+const yaml = (name: string, key: string, ...more: string[]) =>
+  step(name, "yaml_value", `key = ${JSON.stringify(key.split("."))}`, "value = 1", "create = true", ...more);
+
+/** Returns the changed lines of each step, with the prefixes of a unified diff. */
+const listChangedLines = ({ changes }: Plan) =>
+  changes.map(({ decision }) =>
+    listFileDiffs(decision)
+      .flatMap(({ hunks }) => hunks)
+      .flatMap(({ removed, added }) => [
+        ...removed.map((text) => `-${text}`),
+        ...added.map((text) => `+${text}`),
+      ]),
+  );
+
+test("shows a mapping with the step that creates it and with the step that removes its last key", async () => {
+  const { plan } = await embedded.apply(yaml("one", "a.b") + yaml("two", "a.c"));
+  expect(listChangedLines(plan)).toEqual([["+a:", "+  b: 1"], ["+  c: 1"]]);
+  expect(listChangedLines(await embedded.plan(""))).toEqual([["-  c: 1"], ["-a:", "-  b: 1"]]);
+});
+
+test("shows the key that a replacement writes after its old key is removed", async () => {
+  await embedded.apply(yaml("one", "a.b"));
+  const plan = await embedded.plan(yaml("one", "a.c"));
+  expect(listChangedLines(plan)).toEqual([["-a:", "-  b: 1", "+a:", "+  c: 1"]]);
+});
+
+test("hides every diff of a file that an earlier edit creates with a private mode", async () => {
+  const plan = await embedded.plan(yaml("one", "a", 'create_mode = "0600"') + yaml("two", "b"));
+  expect(plan.changes.map(({ decision }) => decision.fileDiffs?.[0]?.hidden)).toEqual(["private", "private"]);
+});
