@@ -2,7 +2,7 @@
  * Tests a create that is killed after it has changed the host. Removing the step later deletes the object if the killed
  * run created it, and keeps it if it already existed.
  */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
@@ -48,6 +48,21 @@ test("deletes the file that the killed run created for a line, even if the next 
   await embedded.apply("");
   expect(existsSync(at("made"))).toBe(false);
 });
+
+test.each([0, 1])(
+  "removes the section that the killed run created, after %i more applies",
+  async (applies) => {
+    writeFileSync(at("conf"), "[old]\n");
+    const text = step(
+      "made",
+      `ini {\n path = "${at("conf")}"\n section = "new"\n key = "k"\n value = "1"\n }`,
+    );
+    await embedded.killAfter(text, /web__made/);
+    if (applies > 0) await embedded.apply(text);
+    await embedded.apply("");
+    expect(readFileSync(at("conf"), "utf8")).toBe("[old]\n");
+  },
+);
 
 test.each(["file", "line"] as const)("%s: keeps a file that an earlier step created", async (kind) => {
   const earlier = step("earlier", `command { run = ": >'${at("made")}'" }`);

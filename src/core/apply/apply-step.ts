@@ -317,14 +317,14 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
-  const { existedBefore, holderMade = false, machine } = buildPrivateData(work, before);
+  const { existedBefore, holderMade = false, machine, parents } = buildPrivateData(work, before);
   if (isNull(prior)) {
-    // Since the plan, an earlier step may have created the managed object or the file that contains it.
+    // Since the plan, an earlier step may have created the managed object or the file that contains it. The sections
+    // and mappings that the step creates are never part of the plan.
     const planned = decodePrivate(schema, plannedPrivate);
-    if (planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
-      onBegin(
-        encodePlanned(schema, { ...planned, existedBefore, holderMade }, decodePlanned(plannedPrivate)),
-      );
+    const current = { ...planned, existedBefore, holderMade, ...(parents && { parents }) };
+    if (parents || planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
+      onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
     return;
   }
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not

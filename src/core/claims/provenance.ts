@@ -203,8 +203,10 @@ export function inheritProvenance(
   if (found.state !== "present") return data;
   const [created, keys] = [getCreatedKeys(scope), getKeys(scope, desired)];
   const parents = (scope.kind.parents?.(desired, found.facts) ?? [])
-    .filter(({ key, exists }) => !exists || created.has(serializeClaimKey(key)))
-    .map(({ key }) => serializeClaimKey(key));
+    .map(({ key, exists }) => ({ key: serializeClaimKey(key), exists }))
+    // The data of a resumed create lists the parents that the interrupted run created.
+    .filter(({ key, exists }) => !exists || created.has(key) || data.parents?.includes(key))
+    .map(({ key }) => key);
   const isCreatedParent =
     scope.kind.type === "conn3x_directory" && isCreatedDirectory(scope, String(desired.path));
   return {

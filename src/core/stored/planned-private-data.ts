@@ -80,7 +80,10 @@ export function privateDataForCreate(
   const before = decodePrivate(schema, prior);
   // The object did not exist before the interrupted create, so if it exists now, Conn3x created it.
   const begun = creating === id && before.existedBefore === false;
-  const origin = begun ? { existedBefore: false, holderMade: before.holderMade === true } : { existedBefore };
+  const { holderMade = false, parents } = before;
+  const origin = begun
+    ? { existedBefore: false, holderMade, ...(parents && { parents }) }
+    : { existedBefore };
   return encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id, begun, ...replaced });
 }
 
