@@ -53,3 +53,12 @@ test.each([
     "between the BEGIN and END markers",
   ),
 );
+
+test.each([
+  ["ini", "a=1\n\n[s]\nk=v\n<\n>\n", "a=1\n<\n>\n"],
+  ["ini", "a=1\n\n[s]\nk=v\n<\n>\n\n[t]\n", "a=1\n<\n>\n\n[t]\n"],
+  ["ini", "a=1\n\n[s]\nk=v\n<\nb=1\n>\n", "a=1\n\n[s]\n<\nb=1\n>\n"],
+  ["toml", "a = 1\n\n[s]\nk = 2\n<\n>\n\n[t]\n", "a = 1\n<\n>\n\n[t]\n"],
+] as const)("%s removes its section from %j unless the block has an entry in it", (kind, before, after) =>
+  expect(editors[kind].remove(mark(before, templates[0]!))).toBe(mark(after, templates[0]!)),
+);

@@ -120,13 +120,18 @@ function removeEntries(lines: readonly TextLine[], entries: readonly IniEntry[])
   return lines.filter((line) => !removed.has(line));
 }
 
-/** Removes the key's section if it has only blank lines, together with the blank line that separates it from others. */
+/**
+ * Removes the key's section if it has no entries, together with the blank line that separates it from others. Comments
+ * stay, because they may be the markers of a block that was appended to the file.
+ */
 function removeEmptySection(content: Buffer, settings: IniKey): Buffer {
   const { lines, section } = findKey(content, settings);
   if (section === undefined) return content;
   const header = section.start - 1;
-  const next = lines.findIndex(({ text }, i) => i > header && text.trim() !== "");
-  if (next >= 0 && parseSectionHeader(lines[next]!.text) === undefined) return content;
-  const start = next < 0 && lines[header - 1]?.text === "" ? header - 1 : header;
+  const findBelow = (pattern: RegExp) => lines.findIndex(({ text }, i) => i > header && pattern.test(text));
+  const [next, statement] = [findBelow(/\S/), findBelow(/^\s*[^\s#;]/)];
+  if (statement >= 0 && parseSectionHeader(lines[statement]!.text) === undefined) return content;
+  const isGapUnneeded = statement < 0 || (next < statement && lines[statement - 1]!.text === "");
+  const start = isGapUnneeded && lines[header - 1]?.text === "" ? header - 1 : header;
   return joinLines(lines.filter((_, i) => i < start || (next >= 0 && i >= next)));
 }

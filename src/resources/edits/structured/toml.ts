@@ -156,7 +156,7 @@ function removeOne(text: string, key: DocumentKeyPath): string | undefined {
   if (before === "") return after.replace(/^\n/, "");
   if (statement.type !== "TOMLTable" || !before.endsWith("\n\n")) return rest;
   const isLast = items.every(({ node }) => node.type !== "TOMLTable" || node.range[0] < span.end);
-  return isLast || after.startsWith("\n") ? before.slice(0, -1) + after : rest;
+  return isLast || /^(?:#.*\n)*\n/.test(after) ? before.slice(0, -1) + after : rest;
 }
 
 /**

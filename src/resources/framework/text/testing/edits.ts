@@ -1,6 +1,7 @@
 /** @module Test helpers that apply a kind's edits to file content in memory. */
 import { expect } from "vitest";
 import type { Plain, PlainObject } from "../../../../values/plain-data.ts";
+import { serializeClaimKey } from "../../claim.ts";
 import type { StepKind } from "../../kind.ts";
 import { textFile } from "./files.ts";
 
@@ -18,6 +19,14 @@ export function createEditTester(kind: StepKind<unknown, Plain>, defaults: Plain
       if (operation?.do !== "put") return operation?.do === "refuse" ? operation.detail : "unchanged";
       expect(kind.operate(desired(settings), found(String(operation.content)))).toEqual([]);
       return String(operation.content);
+    },
+    /** Returns the content after the removal of a step that has created all of its parents. */
+    remove(text: string, settings: PlainObject = {}): string {
+      const parents = kind.parents!(desired(settings), textFile(text)).map(({ key }) =>
+        serializeClaimKey(key),
+      );
+      const [operation] = kind.remove(desired(settings), found(text), false, undefined, parents);
+      return operation?.do === "put" ? String(operation.content) : "unchanged";
     },
     /** Returns the summaries of the diagnostics from the plan check. */
     planned: (text: string, settings: PlainObject = {}) =>
