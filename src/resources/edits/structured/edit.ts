@@ -213,9 +213,8 @@ const hasOnlyEmptyObjects = (data: Plain): boolean =>
 let context: Context | undefined;
 
 /**
- * Runs a parser or an edit with a time limit, so that a file on one host cannot stall the run on all hosts. Parsing a
- * YAML mapping takes quadratic time in the number of keys, and so does removing the members of an object. `node:vm` is
- * used because it can interrupt synchronous code.
+ * Runs a parser or an edit with a time limit, so that a file on one host cannot stall the run on all hosts. Removing the
+ * members of an object takes quadratic time, for example. `node:vm` is used because it can interrupt synchronous code.
  *
  * @throws EditError if the time limit is exceeded
  */

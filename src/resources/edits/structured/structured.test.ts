@@ -84,6 +84,8 @@ const yaml: readonly EditCase[] = [
   [compose, "z", 1, `${compose}z: 1\n`],
   [nestAliases(12, (aliases) => `[${aliases}]`), "z", 1, /too large/],
   [nestAliases(12, (aliases) => `{<<: [${aliases}]}`), "z", 1, /too large/],
+  ["m: 1\na: 1\nm: 1\n", "a", undefined, "m: 1\nm: 1\n"],
+  ["a: {b: 1}\na: {c: 1}\n", "a/b", 1, /more than once/],
   ["a: *d\n", "b", 1, /undefined/],
   ["a: &d [*d]\n", "b", 1, /circular/],
   ["a: 1\n---\na: 2\n", "a", 3, /multiple YAML documents/],

@@ -14,12 +14,12 @@ interface YamlDocument {
 }
 
 /**
- * Parses a YAML file and returns the document at `index`.
+ * Parses a YAML file and returns the document at `index`. The last value of a duplicated key counts, as in PyYAML and Psych.
  *
  * @throws EditError if the file is invalid, or if it has several documents and `index` is undefined
  */
 export function readYamlDocument(text: string, index: number | undefined): YamlDocument {
-  const documents = loadYaml().parseAllDocuments(text, { intAsBigInt: true, merge: true });
+  const documents = loadYaml().parseAllDocuments(text, { intAsBigInt: true, merge: true, uniqueKeys: false });
   const [error] = "empty" in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
   if (error !== undefined) throw syntaxError("YAML", error.linePos?.[0].line);
   if (index === undefined && documents.length > 1)

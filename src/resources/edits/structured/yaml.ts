@@ -63,8 +63,11 @@ function isList(node: ParsedNode | null): node is YAMLSeq.Parsed {
   );
 }
 
-const findMember = (map: YAMLMap.Parsed, name: string): YamlMappingPair | undefined =>
-  map.items.find(({ key }) => loadYaml().isScalar(key) && String(key.value) === name);
+function findMember(map: YAMLMap.Parsed, name: string): YamlMappingPair | undefined {
+  const members = map.items.filter(({ key }) => loadYaml().isScalar(key) && String(key.value) === name);
+  if (members.length <= 1) return members[0];
+  throw new EditError("defines this key or one of its parents more than once. Remove the duplicates first");
+}
 
 const getChild = (node: ParsedNode | null, name: string): ParsedNode | null =>
   isList(node) ? (node.items[Number(name)] as ParsedNode) : (findMember(asMap(node), name)?.value ?? null);
