@@ -46,3 +46,10 @@ test("hides every diff of a file that an earlier edit creates with a private mod
   const plan = await embedded.plan(yaml("one", "a", 'create_mode = "0600"') + yaml("two", "b"));
   expect(plan.changes.map(({ decision }) => decision.fileDiffs?.[0]?.hidden)).toEqual(["private", "private"]);
 });
+
+test("rejects a key that moves below the scalar value of another step", async () => {
+  await embedded.apply(yaml("one", "a") + yaml("two", "b"));
+  await expect(embedded.plan(yaml("one", "a") + yaml("two", "a.b") + yaml("three", "c"))).rejects.toThrow(
+    "Conflicting file edits",
+  );
+});

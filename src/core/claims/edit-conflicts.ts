@@ -27,10 +27,14 @@ export function findEditConflicts(instances: readonly PlannedInstance[]): readon
     if (current === undefined || editors.length < 2) return [];
     // A step has more predecessors than every step that it depends on.
     const rank = ({ instance }: PlannedEditor) => instance.loaded?.allPredecessors.length ?? 0;
-    const pair = findConflictingPair(
-      editors.toSorted((a, b) => rank(a) - rank(b)),
-      current.content ?? Buffer.alloc(0),
-    );
+    const [ordered, empty] = [editors.toSorted((a, b) => rank(a) - rank(b)), Buffer.alloc(0)];
+    const { content = empty } = current;
+    // An edit that the file refuses may be prevented by the part that another step has already written.
+    const isRefused = (editor: PlannedEditor) =>
+      editor.instance.currentFiles !== undefined && applyEdit(editor, content) === undefined;
+    const pair =
+      findConflictingPair(ordered, content) ??
+      (ordered.some(isRefused) ? findConflictingPair(ordered, empty) : undefined);
     return pair === undefined ? [] : [editConflictError(...pair)];
   });
 }
