@@ -97,3 +97,14 @@ test.each<[string, Steps, Steps, Steps]>([
   await embedded.killAfter(toCircuit(second), /_a\[/, postponed);
   expect(await apply(third)).toBe(2);
 });
+
+/** Returns a circuit in which only the given steps notify the handler. */
+const withoutBase = (steps: Steps) => toCircuit(steps).replace("notify = [handler.count]\n", "");
+
+test("does not report a run of a handler whose last notifying step leaves its object on the host", async () => {
+  await embedded.apply(withoutBase({ a: file("conf") }));
+  await embedded.apply(withoutBase({}));
+  const completed = embedded.events.findLast(({ kind }) => kind === "apply_complete");
+  expect(completed).toMatchObject({ subject: { member: "count" }, runs: false });
+  expect(readFileSync(inRoot("runs"), "utf8")).toBe("run\n");
+});

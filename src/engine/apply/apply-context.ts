@@ -162,7 +162,7 @@ interface ApplyCompletionDetails {
   readonly kept?: boolean;
   /** Whether an update turned out to be unnecessary. */
   readonly unchanged?: boolean;
-  /** Whether a command step finished without running its command, because nothing needed to be done. */
+  /** Whether a command step or a handler finished without running its command, because nothing needed to be done. */
   readonly idle?: boolean;
   /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: ApplyEventAction;

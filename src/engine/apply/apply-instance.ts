@@ -164,7 +164,7 @@ export function handleApplyResponse(
   else context.counter.count(updates || isSkippedHandler ? "updated" : "created");
   emitEnd("apply_complete", {
     object: response.state,
-    idle: response.idle === true,
+    idle: response.idle === true || (isSkippedHandler === true && updates),
     ...(isSkippedHandler && { as: "update" }),
   });
 }

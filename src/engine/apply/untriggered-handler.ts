@@ -40,6 +40,8 @@ export async function skipUntriggeredHandler(
     priorPrivate,
   });
   if (hasErrors(response.diagnostics) || requiresReplace.length > 0) return undefined;
+  // The final run of a handler that has lost its last trigger is an update, which does not force replacement.
+  if (decision.runs && response.decision.runs) return undefined;
   if (valuesEqual(planned, prior)) return { state: prior, private: priorPrivate, diagnostics: [] };
   return provider.applyResource({
     type: type.name,
