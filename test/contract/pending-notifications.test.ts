@@ -73,6 +73,7 @@ test("runs the handler after a create has overwritten a file and lost the connec
 
 test.each<[string, Steps, Steps, Steps]>([
   ["a new step is renamed", {}, { a: file("one") }, { b: file("one") }],
+  ["a new step is removed and its file is kept", {}, { a: file("conf") }, {}],
   ["a new line is renamed", {}, { a: line }, { b: line }],
   ["a new step is edited without an operation", {}, { a: absent("conf") }, { a: absent("none") }],
   ["an updated step is renamed", { a: file("one") }, { a: file("one", "y") }, { b: file("one", "y") }],
@@ -106,5 +107,13 @@ test("does not report a run of a handler whose last notifying step leaves its ob
   await embedded.apply(withoutBase({}));
   const completed = embedded.events.findLast(({ kind }) => kind === "apply_complete");
   expect(completed).toMatchObject({ subject: { member: "count" }, runs: false });
+  expect(readFileSync(inRoot("runs"), "utf8")).toBe("run\n");
+});
+
+test("runs a postponed handler that has never run if its only notifying step is removed", async () => {
+  await embedded.apply(withoutBase({}));
+  await embedded.apply(withoutBase({ a: file("conf") }), postponed);
+  await embedded.apply(withoutBase({}));
+  await embedded.apply(withoutBase({}));
   expect(readFileSync(inRoot("runs"), "utf8")).toBe("run\n");
 });

@@ -29,6 +29,7 @@ import {
   storeInstance,
 } from "./apply-context.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
+import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
 
@@ -154,6 +155,7 @@ export function handleApplyResponse(
     return;
   }
   recordIdleRevisions(context, instance, response);
+  postponeNotifications(context, instance, response);
   if (deposedKey !== undefined) context.deposedKeys.set(instance, deposedKey);
   const object = markedObject(type, response.state, plan.marks);
   if (!checkPostconditions(context, instance, self, object, emitEnd)) return;

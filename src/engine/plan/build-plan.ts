@@ -122,6 +122,7 @@ const emptyPlanResult = {
   others: [],
   reads: [],
   unappliedNotifiers: [],
+  excludedHandlers: new Map(),
   expansions: new Map(),
   hostSchedules: new Map(),
   forgotten: new Set<string>(),

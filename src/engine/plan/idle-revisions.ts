@@ -41,13 +41,17 @@ function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstance): boo
  *
  * @param steps the instances that have managed the objects until now
  */
-export function hasRunFor({ existing }: PlannedInstance, steps: readonly PlannedInstance[]): boolean {
-  const seen = new Set(existing && listRevisions(getFields(existing.object)!.get("triggers")!));
+export function hasRunFor(handler: PlannedInstance, steps: readonly PlannedInstance[]): boolean {
+  const seen = getSeenRevisions(handler);
   return steps.every((step) => {
     const revision = step.existing && getRevision(step.existing.object)?.data;
     return !hasUnrevisedChange(step) && (typeof revision !== "string" || seen.has(revision));
   });
 }
+
+/** Returns the revisions in the stored triggers of a handler. */
+export const getSeenRevisions = ({ existing }: PlannedInstance): ReadonlySet<unknown> =>
+  new Set(existing && listRevisions(getFields(existing.object)!.get("triggers")!));
 
 function listRevisions({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];

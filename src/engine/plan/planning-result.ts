@@ -7,6 +7,7 @@ import {
   removesObject,
   withKeptParts,
 } from "../../core/index.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { type HostRolloutSchedule, toPlanRollouts } from "../evaluate/hosts/host-schedule.ts";
@@ -47,6 +48,8 @@ export interface PlanningResult {
   readonly reads: readonly PlannedDataSourceRead[];
   /** The steps that would notify a planned handler, but are excluded from this run and are not in the state yet. */
   readonly unappliedNotifiers: readonly InstanceToPlan[];
+  /** The handlers in the state that this run excludes, by host. */
+  readonly excludedHandlers: ReadonlyMap<string | undefined, readonly PlannedInstance[]>;
   readonly expansions: ReadonlyMap<string, InstanceExpansion>;
   /**
    * The order and batches in which hosts are applied, keyed by the name of the `circuit` block. A block has no entry if
@@ -150,6 +153,12 @@ export function assemblePlan(
     others,
     reads,
     unappliedNotifiers,
+    excludedHandlers: groupBy(
+      others.filter(
+        ({ resource, subject }) => subject.role === "handler" && !selection.includes(resource, subject),
+      ),
+      ({ subject }) => subject.host,
+    ),
     expansions,
     hostSchedules,
     forgotten,
