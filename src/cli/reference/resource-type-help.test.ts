@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { formatKind, formatKindList } from "./resource-type-help.ts";
+import { splitSettings } from "./resource-type-page.ts";
 
 const all = [...kinds.values()];
 
@@ -16,13 +17,15 @@ describe("the kind reference for terminals", () => {
     "shows every setting and an example for %s",
     (_, kind) => {
       const text = formatKind(kind, 80);
-      for (const name of Object.keys(kind.schema.attributes)) expect(text).toContain(`\n  ${name} (`);
+      for (const name of Object.keys(splitSettings(kind).block.attributes))
+        expect(text).toContain(`\n  ${name} (`);
       expect(text).toContain("Example\n\n  step ");
     },
   );
 
   it("marks settings that are required, sensitive or checked for drift", () => {
     const text = formatKind(kinds.get("conn3x_file")!, 80);
+    expect(text).not.toMatch(/^ {2}(when|later_edits) \(/m);
     expect(text).toContain("  path (string, required, forces replacement)\n");
     expect(text).toMatch(/ {2}secret_content \(string, .*sensitive/);
     expect(text).toMatch(/ {2}mode \(string, checked for drift\)/);

@@ -5,7 +5,7 @@ import type { KindReference } from "../../resources/framework/kind.ts";
 import { friendlyConstraintName } from "../../values/format-type.ts";
 import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
-import { firstSentence, getHandlerBlockName, isFacts } from "./resource-type-page.ts";
+import { firstSentence, getHandlerBlockName, isFacts, splitSettings } from "./resource-type-page.ts";
 
 /** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
 const maxWidth = 100;
@@ -37,7 +37,9 @@ export function formatSummaryList(rows: readonly (readonly [string, string])[], 
  */
 export function formatKind(kind: KindReference, width: number): string {
   const { schema, type, example } = kind;
-  const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
+  const settings = Object.entries(splitSettings(kind).block.attributes).filter(([, attribute]) =>
+    isConfigurable(attribute),
+  );
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return [
     `${getKindDisplayName(kind)}\n\n${paragraph(schema.description, width)}`,

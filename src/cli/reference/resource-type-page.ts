@@ -1,5 +1,6 @@
 /** @module Renders the Markdown reference page for a step or handler type, such as `file` or `service`. */
 import type { KindReference } from "../../resources/framework/kind.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings-tables.ts";
 
@@ -29,10 +30,30 @@ export function getKindPagePath(kind: KindReference): string {
   return role === "action" ? `handlers/${getHandlerBlockName(name)}.md` : `steps/${name}.md`;
 }
 
+/** The settings of a resource that the compiler fills in, and therefore rejects in the block of a kind. */
+export const compilerSettings = ["when", "managed", "removed_later", "later_edits"];
+
+/** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
+export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {
+  const { schema, role } = kind;
+  const names = isFacts(kind) ? [] : role === "action" ? [...compilerSettings, "triggers"] : compilerSettings;
+  const select = (isResourceOnly: boolean): ResourceSchema => ({
+    ...schema,
+    attributes: Object.fromEntries(
+      Object.entries(schema.attributes).filter(([name]) => names.includes(name) === isResourceOnly),
+    ),
+  });
+  return { block: select(false), resourceOnly: select(true) };
+}
+
 export function renderKindPage(kind: KindReference): string {
   const { schema, example } = kind;
+  const { block, resourceOnly } = splitSettings(kind);
   const root = isFacts(kind) ? "" : "../";
   const shared = [
+    ...(kind.role === "step" && !isFacts(kind)
+      ? [`Set \`when\` in the enclosing [\`step\` block](${root}language.md#step).`]
+      : []),
     ...("ssh" in schema.blocks
       ? [`The [\`ssh\`](${root}ssh.md) block configures the connection to the host.`]
       : []),
@@ -45,11 +66,17 @@ export function renderKindPage(kind: KindReference): string {
     schema.description,
     example === undefined ? "" : codeBlock("hcl", example),
     "## Settings",
-    settingsTable(schema),
+    settingsTable(block),
     shared.join(" "),
     "## Read-only attributes",
     attributesTable(schema),
     describeCompiledResource(kind),
+    ...(Object.keys(resourceOnly.attributes).length === 0
+      ? []
+      : [
+          "The resource also has the following settings, which Conn3x fills in:",
+          settingsTable(resourceOnly),
+        ]),
   );
 }
 

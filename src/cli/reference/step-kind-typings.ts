@@ -7,7 +7,7 @@ import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { getHandlerBlockName, isFacts } from "./resource-type-page.ts";
+import { compilerSettings, getHandlerBlockName, isFacts } from "./resource-type-page.ts";
 import {
   formatDocComment,
   formatTypeScriptType,
@@ -20,7 +20,7 @@ import {
  * The settings that are left out of the generated TypeScript settings types. Users pass them as step options, or the
  * compiler sets them.
  */
-const stepOptions = ["ssh", "drift", "when", "on_remove", "managed", "removed_later", "later_edits"];
+const stepOptions = ["ssh", "drift", "on_remove", ...compilerSettings];
 const commonAttributes = ["id", "revision", "skipped", "applied"];
 
 export function constructKinds(form: GeneratedModuleVariant): string {
