@@ -1,5 +1,5 @@
 /** Tests the plans of several edits of one file. */
-import { chmodSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Plan } from "../../src/engine/plan.ts";
@@ -10,7 +10,6 @@ let embedded: EmbeddedFixture;
 const conf = () => join(embedded.host.root, "conf");
 beforeEach(async () => {
   embedded = await createEmbeddedFixture();
-  chmodSync(embedded.host.root, 0o755);
 });
 afterEach(() => embedded.remove());
 
@@ -52,4 +51,11 @@ test("rejects a key that moves below the scalar value of another step", async ()
   await expect(embedded.plan(yaml("one", "a") + yaml("two", "a.b") + yaml("three", "c"))).rejects.toThrow(
     "Conflicting file edits",
   );
+});
+
+test("hides the diff of a world-readable file in a directory that only its owner can enter", async () => {
+  writeFileSync(conf(), "a: secret\n", { mode: 0o644 });
+  chmodSync(embedded.host.root, 0o700);
+  const [change] = (await embedded.plan(yaml("one", "a"))).changes;
+  expect(change!.decision.fileDiffs).toMatchObject([{ hidden: "private", hunks: [] }]);
 });

@@ -34,7 +34,7 @@ export {
 } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
-export { type PlanDetail, isPrivateMode, maxDiffBytes } from "./plan-display.ts";
+export { type PlanDetail, isPrivateFile, maxDiffBytes } from "./plan-display.ts";
 export type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 export type { IdHooks, IdRequest, ListItemTrackingHooks, OccupancyHooks } from "./occupancy-hooks.ts";
 export type {

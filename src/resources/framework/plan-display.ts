@@ -1,5 +1,7 @@
 /** @module Options that let a resource type customise how its changes appear in human-readable plans. */
+
 import type { PlainObject } from "../../values/plain-data.ts";
+import type { PathFacts } from "./paths/path-facts.ts";
 
 /** One line of a plan, with the sign that marks it as an addition, a removal or a change. */
 export type PlanDetail = readonly [sign: "+" | "-" | "~", text: string];
@@ -41,6 +43,10 @@ export interface UntypedPlanDisplayHooks {
 
 /** Checks whether a mode denies read access to the group and others. Plans must not show the content of such a file. */
 export const isPrivateMode = (mode: number): boolean => (mode & 0o044) === 0;
+
+/** Checks whether the mode of a file, or that of a directory above it, keeps the group and others from reading it. */
+export const isPrivateFile = ({ mode, enclosed }: Pick<PathFacts, "mode" | "enclosed">): boolean =>
+  enclosed === true || isPrivateMode(mode);
 
 /**
  * The maximum size in bytes of a local file for which the plan shows a line-by-line diff. The limit keeps plans small,

@@ -12,7 +12,7 @@ import type { AuthContext, Connection, ParsedKey, ServerConfig } from "ssh2";
 import ssh2 from "ssh2";
 import type { SshLoginSettings } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
-import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
+import { chmodSync, mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
 import type { ChannelCommandRunner, ChannelCommandSettings } from "./command-runner.ts";
 import { createCommandRunner } from "./command-runner.ts";
 import { generateKeyPair } from "./key-pair.ts";
@@ -60,6 +60,8 @@ export interface DemoHost {
  */
 export async function startDemoHost(options: DemoHostOptions = {}): Promise<DemoHost> {
   const root = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-")));
+  // Plans do not show the content of files below a directory that only its owner can enter.
+  chmodSync(root, 0o710);
   removeAtExit(root);
   const user = userInfo().username;
   const hostKey = generateKeyPair();

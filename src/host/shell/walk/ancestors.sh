@@ -55,6 +55,7 @@ c3x_is_own_group() {
 #   c3x_shared        "y" if there is such a user, otherwise empty.
 #   c3x_restricted    A word UID:GID:SEARCH for each directory that not every user may search, from DIR up to the last directory
 #                     that an untrusted user can modify. SEARCH is "x" if the group may search it.
+#   c3x_enclosed      "y" if only its owner may search DIR or one of its ancestors, otherwise empty.
 #   c3x_squatted_dir  The relative path of an ancestor that an untrusted user owns in a directory such as /tmp, or empty.
 # Returns 1 and sets $c3x_reason if the ancestors cannot be inspected, or if the path leads from a directory of one untrusted
 # user to a directory of another. In the second case it also sets $c3x_unsafe and $c3x_cause.
@@ -69,7 +70,7 @@ c3x_check_ancestors() {
   # shellcheck disable=SC2046 # Word splitting is intended: stat prints three numbers for each directory.
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
-  c3x_owner=$1 c3x_writer_uid="" c3x_restricted="" c3x_below="" c3x_passed=
+  c3x_owner=$1 c3x_writer_uid="" c3x_restricted="" c3x_below="" c3x_passed="" c3x_enclosed=
   # Each iteration checks one directory: $1 is its UID, $2 its mode and $3 its GID. $c3x_below is the owner of the
   # subdirectory that was checked before it.
   while [ $# -gt 0 ]; do
@@ -92,6 +93,7 @@ c3x_check_ancestors() {
     fi
     # 8 is search access for the group, and 1 for others.
     if [ $((0x$2 & 9)) -ne 9 ]; then
+      [ $((0x$2 & 9)) -ne 0 ] || c3x_enclosed=y
       if [ $((0x$2 & 8)) -ne 0 ]; then c3x_passed="$c3x_passed $1:$3:x"; else c3x_passed="$c3x_passed $1:$3:"; fi
     fi
     c3x_below=$1 c3x_level=$c3x_level/..

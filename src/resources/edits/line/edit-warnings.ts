@@ -7,7 +7,7 @@ import {
   at,
   checkInPlaceWrite,
   type Diagnostic,
-  isPrivateMode,
+  isPrivateFile,
   type PathFacts,
   type Planned,
   unmatchedAnchorWarning,
@@ -58,7 +58,7 @@ const maxLineLengthShown = 200;
 export function warnAboutRemovedLines(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
   removedLines: readonly string[],
-  file: Pick<PathFacts, "mode">,
+  file: Pick<PathFacts, "mode" | "enclosed">,
 ): Diagnostic {
   const subject = removedLines.length === 1 ? "1 line" : `${removedLines.length} lines`;
   const sentence = `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
@@ -70,7 +70,7 @@ export function warnAboutRemovedLines(
   const found = warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",
-    isPrivateMode(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
+    isPrivateFile(file) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
     // If the `line` setting is sensitive, the old lines are probably secret too. Attaching the warning to that setting
     // keeps them out of the output.
     { attribute: at(state === "absent" ? "path" : "line") },

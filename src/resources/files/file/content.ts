@@ -10,7 +10,7 @@ import {
   type FileFacts,
   formatContentPlaceholder,
   hasDesiredHash,
-  isPrivateMode,
+  isPrivateFile,
   type LocalContent,
   type LocalFiles,
   type ModifyRequest,
@@ -148,10 +148,10 @@ export function compareContents({
   localFiles,
 }: FileContentInputs & { readonly facts: FileFacts }): ContentChange | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
-  const { content, size, lineCount, mode } = facts;
+  const { content, size, lineCount } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = isPrivateMode(mode) ? getInlineContent(planned) : undefined;
+    const bytes = isPrivateFile(facts) ? getInlineContent(planned) : undefined;
     return bytes && { before: formatContentPlaceholder(size, lineCount), after: toContentPlaceholder(bytes) };
   }
   const source = localFiles.get(sourcePath);

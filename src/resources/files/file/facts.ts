@@ -16,7 +16,7 @@ import {
   hasDifferentOwnerNames,
   isBinary,
   isPlanRead,
-  isPrivateMode,
+  isPrivateFile,
   lines,
   maxDiffBytes,
   observeMetadata,
@@ -86,7 +86,7 @@ function selectInlineFetch(
   purpose: ReadPurpose,
 ): "content" | "lines" | undefined {
   if (!canShowContent(facts, settings) || !(isPlanRead(purpose) || purpose === "refresh")) return undefined;
-  if (isPrivateMode(facts.mode)) return "lines";
+  if (isPrivateFile(facts)) return "lines";
   return purpose === "plan_check" ? undefined : "content";
 }
 
@@ -115,7 +115,7 @@ function selectCopyFetch(
     return undefined;
   const mode = definiteValue(settings.mode);
   const plannedBits = mode === undefined ? facts.mode : Number.parseInt(mode, 8);
-  return isWorldReadable(facts.mode) && isWorldReadable(plannedBits) ? "content" : "lines";
+  return !facts.enclosed && isWorldReadable(facts.mode) && isWorldReadable(plannedBits) ? "content" : "lines";
 }
 
 const contentKeyword = "content\n";
@@ -132,9 +132,9 @@ const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): bool
  * Checks whether a file's content is secret and must not be downloaded. This is true if the step uses `secret_content`,
  * or if the file is being imported and only its owner can read it.
  */
-function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
+function isSecret(facts: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
-  return hasNoStoredContent(settings) && isPrivateMode(mode);
+  return hasNoStoredContent(settings) && isPrivateFile(facts);
 }
 
 /** Checks whether the state has no content or hash for the file yet, which is the case during an import. */

@@ -21,6 +21,7 @@ c3x_print_up_to="" c3x_nl='
 #               appear in this order:
 #                 l          The path is a symbolic link that was followed.
 #                 s          Other users can modify its directory.
+#                 e          Only its owner can enter one of the directories above it. Printed for type f only.
 #                 h          Its content must not leave the host.
 #                 q          An untrusted user owns it in a directory such as /tmp.
 #                 pUID:NAME  This untrusted user owns one of its ancestors in a directory such as /tmp.
@@ -101,7 +102,7 @@ c3x_describe_fd() {
   # Warn the controller that hashing may be slow if the file is 10 MB or larger (eight digits). See slow-command-signal.ts.
   case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
-  printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"
+  printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}${c3x_enclosed:+e}$h$c3x_squatted" "${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
   # Read one byte more than the expected size, so that the controller can detect a file that has grown.
   if [ -z "$h" ] && [ "$9" -le "${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi

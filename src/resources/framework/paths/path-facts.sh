@@ -7,13 +7,15 @@
 # instead, which prints all of its details. The types are:
 #   d  A directory.         f  A readable regular file.   n  A regular file that is not readable.
 #   x  A symbolic link.     o  Another type of object.
+#   e  Like f, but only its owner can enter one of the directories above it.
 #   a  Absent.              u  Unknown, because an ancestor cannot be searched. "test -e" fails in both cases.
 c3x_print_types() {
   for p do
     if c3x_needs_walk "$p"; then c3x_inspect_path "$p"
     elif [ -L "$p" ]; then echo x
     elif [ -d "$p" ]; then echo d
-    elif [ -f "$p" ]; then if [ -r "$p" ]; then echo f; else echo n; fi
+    elif [ -f "$p" ]; then
+      if ! [ -r "$p" ]; then echo n; elif c3x_is_enclosed "$p"; then echo e; else echo f; fi
     elif [ -e "$p" ]; then echo o
     else
       q=$p

@@ -17,6 +17,11 @@ const path = (name: string) => join(root, name);
 
 beforeAll(() => {
   root = mkdtempSync(join(tmpdir(), "conn3x-paths-"));
+  chmodSync(root, 0o755);
+  mkdirSync(path("closed"), 0o700);
+  mkdirSync(path("closed/open"), 0o755);
+  writeFileSync(path("closed/open/file"), "abc");
+  symlinkSync("closed/open/file", path("inward"));
   writeFileSync(path("plain"), "abc", { mode: 0o640 });
   writeFileSync(path('it\'s "x" (1)'), "abc");
   writeFileSync(path("line\nend"), "abc");
@@ -45,6 +50,13 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(run.stderr.toString()).toBe("");
     return parsePaths(run.stdout, paths, hash);
   };
+
+  test("marks a file below a directory that only its owner can enter", () => {
+    const enclosed = { facts: { enclosed: true, sha256: abc } };
+    const [direct, linked, outside] = find(["closed/open/file", "inward", "link"]);
+    expect([direct, linked]).toMatchObject([enclosed, enclosed]);
+    expect(outside).not.toHaveProperty("facts.enclosed");
+  });
 
   test("reports files, directories and missing paths in one response", () => {
     const [dir, missing, plain, below, deep] = find([

@@ -55,6 +55,8 @@ export interface PathFacts {
    * are trusted.
    */
   readonly shared?: true;
+  /** Whether only its owner can enter one of the directories above the object. It is only set for a readable file. */
+  readonly enclosed?: true;
   /**
    * Whether the file's content must not be read, because an attacker may have moved another user's private file to this
    * path.
@@ -186,7 +188,9 @@ export function takePaths(
   const found = groupSubjects(subjects).flatMap((group) => {
     const kinds = group.map(([path]) => parseKind(next(), next, hash, path));
     const stats = kinds.map((kind) => (hasStat(kind) ? parseStat(kind, next(), next(), next()) : undefined));
-    const hashes = kinds.map((kind) => (hash && kind === "f" ? parseHash(next()) : undefined));
+    const hashes = kinds.map((kind) =>
+      hash && (kind === "f" || kind === "e") ? parseHash(next()) : undefined,
+    );
     return kinds.map((kind, i) => {
       if (typeof kind === "string") return toPathResult(kind, stats[i], hashes[i]);
       apart.add(kind);
@@ -196,7 +200,7 @@ export function takePaths(
   return { found, apart, rest: stdout.subarray(position) };
 }
 
-const hasStat = (kind: unknown): kind is string => typeof kind === "string" && /^[dfno]$/.test(kind);
+const hasStat = (kind: unknown): kind is string => typeof kind === "string" && /^[defno]$/.test(kind);
 
 /**
  * Parses the output for one path. Returns a letter for the file type, such as `d` or `f`. If the path was inspected
@@ -226,7 +230,7 @@ function parseKind(
     return { state: "present", facts: { kind: "dangling", link: true, squatter } };
   }
   const parts =
-    /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<hidden>h?)(?<squatted>q?)(?:p(?<uid>\d+):(?<owner>.*))?$/.exec(
+    /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<enclosed>e?)(?<hidden>h?)(?<squatted>q?)(?:p(?<uid>\d+):(?<owner>.*))?$/.exec(
       word,
     )?.groups;
   if (parts === undefined) return word.slice(1);
@@ -235,6 +239,7 @@ function parseKind(
     ...parseStat(kind, next(), next(), next()),
     link: parts.link !== "",
     ...(parts.shared === "" ? {} : { shared: true }),
+    ...(parts.enclosed === "" ? {} : { enclosed: true }),
     ...(parts.hidden === "" ? {} : { hidden: true }),
     ...(parts.squatted === "" ? {} : { squatted: true }),
     ...(parts.owner === undefined ? {} : { parentSquatter: { uid: Number(parts.uid), owner: parts.owner } }),
@@ -272,6 +277,7 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
   return {
     kind: kind === "d" ? "directory" : kind === "o" ? "other" : "file",
     link: false,
+    ...(kind === "e" && { enclosed: true }),
     mode: Number.parseInt(fields[1]!, 8),
     uid: Number(fields[2]),
     gid: Number(fields[3]),

@@ -4,11 +4,12 @@
 
 c3x_nl='
 '
-# Both variables are newline-delimited lists of paths. A path that contains a newline adds spurious entries, which is
+# These variables are newline-delimited lists of paths. A path that contains a newline adds spurious entries, which is
 # harmless because they only cause extra checks.
 #   c3x_unsafe_dirs  Symbolic links, and directories whose entries other users can replace.
 #   c3x_sticky_dirs  Directories to which other users can only add entries.
-c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl
+#   c3x_closed_dirs  Directories that only their owner can enter, and the directories below them.
+c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl c3x_closed_dirs=$c3x_nl
 
 # c3x_survey DIR...
 # Adds each directory that other users can modify to $c3x_unsafe_dirs or $c3x_sticky_dirs. Parents must be listed before
@@ -41,11 +42,20 @@ c3x_survey() {
         elif [ $((c3x_m & 0x200)) -ne 0 ]; then c3x_is=sticky
         else c3x_is=loose; fi ;;
     esac
+    # 0xf000 is the file type, and 9 is search access for the group and others.
+    if [ $((c3x_m & 0xf009)) -eq $((0x4000)) ] || c3x_is_enclosed "$d"; then c3x_closed_dirs=$c3x_closed_dirs$d$c3x_nl; fi
     case $c3x_is in
       loose) c3x_unsafe_dirs=$c3x_unsafe_dirs$d$c3x_nl ;;
       sticky) c3x_sticky_dirs=$c3x_sticky_dirs$d$c3x_nl ;;
     esac
   done
+}
+
+# c3x_is_enclosed PATH
+# Succeeds if the directory that contains PATH is in $c3x_closed_dirs.
+c3x_is_enclosed() {
+  case $c3x_closed_dirs in *"$c3x_nl${1%/*}$c3x_nl"*) return 0 ;; esac
+  return 1
 }
 
 # c3x_stat_existing FLAGS DIR...

@@ -3,7 +3,7 @@
 import { diffArrays } from "diff";
 import { type FileDiff, type FileDiffHunk, hideFileDiff } from "../../../revision/file-diff.ts";
 import type { Operation } from "../operation.ts";
-import { isPrivateMode, maxDiffBytes } from "../plan-display.ts";
+import { isPrivateFile, isPrivateMode, maxDiffBytes } from "../plan-display.ts";
 import { splitLines, type TextLine } from "./lines.ts";
 import type { TextFile } from "./text-file.ts";
 
@@ -15,9 +15,9 @@ export function diffEditedFiles(files: EditedFiles, operations: readonly Operati
   return Object.entries(files).flatMap(([path, old]) => {
     const last = findLastWrite(path, operations);
     if (last === undefined) return [];
-    if (last.do !== "put") return [diffFile(path, old, undefined, old.file?.mode)];
+    if (last.do !== "put") return [diffFile(path, old, undefined)];
     if (!Buffer.isBuffer(last.content) || old.content?.equals(last.content)) return [];
-    return [diffFile(path, old, last.content, old.file?.mode ?? last.mode)];
+    return [diffFile(path, old, last.content, last.mode)];
   });
 }
 
@@ -37,7 +37,7 @@ const findLastWrite = (path: string, operations: readonly Operation[]): Operatio
         one.do === "put" ? one.path === path : one.do === "script" && one.deletesFile === path,
       );
 
-function diffFile(path: string, old: TextFile, next: Buffer | undefined, mode: number | undefined): FileDiff {
+function diffFile(path: string, old: TextFile, next: Buffer | undefined, newMode?: number): FileDiff {
   const hunks = findHunks(splitLines(old.content ?? Buffer.alloc(0)), splitLines(next ?? Buffer.alloc(0)));
   const [removed, added] = [hunks.flatMap((hunk) => hunk.removed), hunks.flatMap((hunk) => hunk.added)];
   const diff: FileDiff = {
@@ -47,7 +47,8 @@ function diffFile(path: string, old: TextFile, next: Buffer | undefined, mode: n
     addedLines: added.length,
     hunks,
   };
-  if (mode !== undefined && isPrivateMode(mode)) return hideFileDiff(diff, "private");
+  const isPrivate = old.file ? isPrivateFile(old.file) : newMode !== undefined && isPrivateMode(newMode);
+  if (isPrivate) return hideFileDiff(diff, "private");
   const size = [...removed, ...added].reduce((sum, text) => sum + text.length + 1, 0);
   return size > maxDiffBytes ? hideFileDiff(diff, "too_large") : diff;
 }

@@ -19,7 +19,7 @@ import type { Plain } from "../../../values/plain-data.ts";
 import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
 import { type FileFactsWithContent, maxContentBytes } from "../paths/file-contents.ts";
 import { hiddenContentReason, type PathFacts } from "../paths/path-facts.ts";
-import { isPrivateMode } from "../plan-display.ts";
+import { isPrivateFile } from "../plan-display.ts";
 
 /**
  * A small file on a host. A missing file is represented by undefined content rather than as an absent object, because a
@@ -47,7 +47,7 @@ export const getFileText = ({ content }: TextFile): string => content?.toString(
  */
 export function redactPrivateText(found: TextFile, known: Plain | undefined): string | undefined {
   const { content, file } = found;
-  if (content === undefined || file === undefined || !isPrivateMode(file.mode)) return undefined;
+  if (content === undefined || file === undefined || !isPrivateFile(file)) return undefined;
   return typeof known === "string" && known !== getFileText(found)
     ? toContentPlaceholder(content)
     : undefined;
