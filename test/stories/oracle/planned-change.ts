@@ -149,6 +149,9 @@ export function announcesLeftover(planned: PlannedChange, difference: Difference
   const sideEffects = planned.conn3x.besides ?? [];
   if (listKeptPaths(planned).some((path) => `${key}/`.startsWith(`${path}/`))) return true;
   if (sideEffects.some((text) => statesPriority(text, difference))) return true;
+  // The snapshot has one key for a volume group and its volumes.
+  if (listKeptPaths(planned).some((path) => key === path.replace(/^\/dev\/(\w+)\/\w+$/, "lvm:$1")))
+    return true;
   if (!planned.change.after?.exclusive || !covers(planned, difference)) return false;
   const isKept = (line: string) => !sideEffects.some((text) => text.includes(getFingerprint(line)));
   return before.split("\n").filter(isKept).join("\n") === after;

@@ -69,3 +69,10 @@ test.each([
 ])("on removal, %s", (_, values, expected) => {
   expect(summarize(lvmKind.remove(group(values), found))).toEqual(expected);
 });
+
+test("names the unlisted volumes that a removal keeps", () => {
+  expect(lvmKind.describeRemoval!(group(), facts, false)).toEqual([
+    expect.stringMatching(/^keeps \/dev\/data\/db /),
+  ]);
+  expect(lvmKind.describeRemoval!(group({ volumes: { db: "2G" } }), facts, false)).toEqual([]);
+});

@@ -87,6 +87,7 @@ export const lvmKind = defineStorageStep(
     delete: removeGroup,
     removal: {
       keepsByDefault: true,
+      describe: describeKeptVolumes,
       dataLoss: {
         location: "the logical volumes",
         onDelete: ({ prior }) => knownEntries(prior.volumes).length > 0,
@@ -213,6 +214,21 @@ function applyGroup({ desired, facts }: ApplyRequest<LvmSettings, LvmFacts>): re
 ${`vg${verb}`} ${name} ${added} </dev/null`,
   );
   return [...(added.length > 0 ? [addDevices] : []), ...volumeOperations(desired, group, added.length > 0)];
+}
+
+/** Names the logical volumes that prevent the removal of the volume group. */
+function describeKeptVolumes({
+  prior,
+  facts,
+}: Pick<DeleteRequest<LvmSettings, LvmFacts>, "prior" | "facts">): readonly string[] {
+  if (prior.devices === null) return [];
+  const listed = new Map(knownEntries(prior.volumes));
+  return [...(facts.groups.get(prior.name)?.volumes.keys() ?? [])]
+    .filter((volume) => !listed.has(volume))
+    .map(
+      (volume) =>
+        `keeps /dev/${prior.name}/${excerpt(volume)} and its volume group, because the step does not list this volume`,
+    );
 }
 
 function removeGroup({ prior, facts }: DeleteRequest<LvmSettings, LvmFacts>): readonly Operation[] {
