@@ -95,3 +95,11 @@ test("deactivates the area and removes its fstab entry on removal", () => {
     "/dev/sda / ext4 defaults 0 1\n",
   ]);
 });
+
+test("reports a deleted swap file as drift, so that a removal still deletes its entry", () => {
+  const facts = { ...(host().facts as object), device: { state: "missing" }, livePriority: undefined };
+  const file = swap({ path: "/swapfile", size: "1G" });
+  expect(swapKind.exists!(facts, file, true)).toBe(true);
+  expect(swapKind.exists!(facts, file, undefined)).toBe(false);
+  expect(swapKind.observe(facts, file).size).toBeNull();
+});

@@ -59,9 +59,20 @@ export const swapKind = defineStorageStep(
     read: {
       query: swapFacts,
       followUp: searchForUuid<SwapFacts>(),
-      // If the device cannot be probed, assume that the swap area still exists.
-      exists: ({ facts }) => facts.entries.length > 0 && (isSwap(facts) || facts.device.state === "unknown"),
+      // If the device cannot be probed, assume that the swap area still exists. A deleted swap file is drift, so that
+      // removing the step still removes the entry that Conn3x created.
+      exists: ({ settings, facts, wasCreated }) =>
+        facts.entries.length > 0 &&
+        (isSwap(facts) ||
+          facts.device.state === "unknown" ||
+          (wasCreated === true && isFileMissing(settings, facts))),
       values: readValues,
+      differences: {
+        size: ({ host }) =>
+          host?.facts.device.state === "missing"
+            ? [{ text: "The swap file is missing.", remedy: "It will be created." }]
+            : undefined,
+      },
       onFailure: reportReadFailure("swap space"),
     },
     plan: { editedFiles: ({ facts }) => ({ [fstabPath]: facts.fstab }) },
@@ -84,10 +95,12 @@ function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSett
   return [errorAt("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
 }
 
-function readValues({
-  settings,
-  facts: { entries, size, livePriority, device },
-}: ReadRequest<SwapSettings, SwapFacts>): PartialValues<SwapSettings> {
+const isFileMissing = ({ size }: Pick<Planned<SwapSettings>, "size">, { device }: SwapFacts): boolean =>
+  size !== null && device.state === "missing";
+
+function readValues({ settings, facts }: ReadRequest<SwapSettings, SwapFacts>): PartialValues<SwapSettings> {
+  if (isFileMissing(settings, facts)) return { size: null };
+  const { entries, size, livePriority, device } = facts;
   return driftedValues(swapSettings, settings, ...entries.map(parseSwapOptions), {
     active: livePriority !== undefined,
     priority: livePriority,
