@@ -73,7 +73,7 @@ describeLab("diagnostic codes of services", () => {
   triggers("service", "service-management-unavailable", {
     setUp: `${withoutSystemd.setUp}; mv /etc/init.d /etc/init.moved`,
     settings: 'name = "lab-web"; running = true',
-    detail: "no supported init system was found",
+    detail: /no supported init system was found.* when = host\.facts\.init_system != "none"/s,
     cleanUp: `${withoutSystemd.cleanUp}; mv /etc/init.moved /etc/init.d`,
   });
 

@@ -34,6 +34,9 @@ function settingsForRemoval(): PartialValues<ServiceSettings> {
   return values;
 }
 
+const readFailureAdvice =
+  'If the host has no init system, as in most containers, skip the step with when = host.facts.init_system != "none". Otherwise, check the init system on the host, for example with "systemctl is-system-running", and set become = true in the ssh block if that needs root privileges.';
+
 export const serviceKind = defineStep({
   name: "service",
   description:
@@ -73,7 +76,7 @@ export const serviceKind = defineStep({
     values: ({ settings, facts }) => observeService(facts, settings),
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];
-      const detail = `The service ${settings.name} ${failure.state === "absent" ? "was not found" : failure.why}.`;
+      const detail = `The service ${settings.name} ${failure.state === "absent" ? "was not found" : failure.why}. ${readFailureAdvice}`;
       return [
         {
           do: "refuse",
