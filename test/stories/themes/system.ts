@@ -9,7 +9,7 @@ const flag = optional(true, false);
 const services: Theme = {
   name: "services",
   restore: `for u in ${units}; do systemctl stop $u; done; systemctl daemon-reload; systemctl reset-failed`,
-  probe: `systemctl show -p Id,ActiveState,UnitFileState ${units} | awk -v RS= '{ $1 = $1; sub(/^Id=/, "unit:"); print }'`,
+  probe: `systemctl show -p Id,ActiveState,UnitFileState,DropInPaths ${units} | awk -v RS= '{ $1 = $1; sub(/^Id=/, "unit:"); print }'`,
   templates: [
     [
       "service",

@@ -31,6 +31,14 @@ test("writes a drop-in to the directory that systemd.unit(5) names", () => {
   );
 });
 
+test.each([
+  ["reloads systemd for an existing drop-in that it has not loaded", [], ["systemctl daemon-reload"]],
+  ["adopts a loaded drop-in without a reload", ["/etc/systemd/system/web.service.d/limits.conf"], []],
+])("%s", (_, dropIns, expected) => {
+  const found = present({ files: [textFile(content)], unit: { ...stopped, dropIns } });
+  expect(describeOperations(kind.operate(unit({ drop_in: "limits" }), found))).toEqual(expected);
+});
+
 test("does not write externally managed content", () => {
   const desired = unit({ content: null, drift: { mode: null, ignore: ["content"] } });
   expect(

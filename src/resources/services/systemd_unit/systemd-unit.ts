@@ -245,11 +245,18 @@ function installUnit({
         : change),
     );
   } else if (prior !== undefined && !editsOnlyState(changing?.changes)) operations.push(reloadIfStale(name));
+  else if (prior === undefined && isUnloadedDropIn(desired, unit!)) operations.push(reloadUnits);
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
   if (staysEnabled && extractInstallSettings(content) !== extractInstallSettings(getFileText(file!)))
     operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
   return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
+
+/** Checks whether systemd has loaded a unit without the step's drop-in, as it has if a run was killed before the reload. */
+const isUnloadedDropIn = (settings: UnitSettingsWithoutContent, { dropIns, masked }: ServiceFacts): boolean =>
+  settings.drop_in !== null &&
+  !masked &&
+  dropIns?.includes(`${unitDirectory}/${fileName(settings)}`) === false;
 
 /** Checks whether an update is caused only by `enabled` and `running`, and so does not resume a write of the unit file. */
 const editsOnlyState = (changes: PlanContext["changes"] = []): boolean =>
