@@ -42,7 +42,7 @@ const mysql: Theme = {
   restore: `mysql -e 'DROP DATABASE IF EXISTS d0; DROP DATABASE IF EXISTS d1; DROP USER IF EXISTS u0@localhost, u1@localhost;
 CREATE USER u0@localhost; CREATE DATABASE d0; CREATE TABLE d0.t1 (a int)'`,
   probe: String.raw`mysql -N <<'END' | tr '\t' ' '
-SELECT CONCAT('role:', user), max_user_connections FROM mysql.user;
+SELECT CONCAT('role:', user), max_user_connections, plugin FROM mysql.user;
 SELECT CONCAT('database:', schema_name), default_collation_name FROM information_schema.schemata;
 SELECT 'grant:schema', grantee, table_schema, privilege_type FROM information_schema.schema_privileges ORDER BY 2, 3, 4;
 SELECT 'grant:table', grantee, table_name, privilege_type FROM information_schema.table_privileges ORDER BY 2, 3, 4;
