@@ -202,7 +202,12 @@ export function createProvider({
         error: secrets.hide([error], requestSecrets)[0]!,
         ...conditions,
       }));
-      return deferredErrors === undefined ? response : { ...response, deferredErrors };
+      const removalErrors = response.removalErrors && secrets.hide(response.removalErrors, requestSecrets);
+      return {
+        ...response,
+        ...(deferredErrors && { deferredErrors }),
+        ...(removalErrors && { removalErrors }),
+      };
     },
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);

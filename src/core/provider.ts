@@ -6,7 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { SharedParts } from "../resources/framework/claim.ts";
+import type { ClaimKey, SharedParts } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
@@ -114,8 +114,8 @@ export interface PlanRequest {
 }
 
 /**
- * The part of a host that causes an error: the objects at the paths of the step, the users and groups, or anything
- * else.
+ * The part of a host that causes an error: the objects at the paths of the step, the users and groups, a missing
+ * object that the step claims, or anything else.
  */
 export type ProblemCause =
   | { readonly type: "unknown" }
@@ -130,7 +130,8 @@ export type ProblemCause =
       readonly type: "account";
       /** The missing user or group. It is omitted if a change to any account could remove the cause. */
       readonly name?: string;
-    };
+    }
+  | { readonly type: "objects"; readonly keys: readonly ClaimKey[] };
 
 /** An error with which the apply fails unless an earlier change removes its cause. */
 export interface DeferredError {
@@ -138,6 +139,8 @@ export interface DeferredError {
   readonly cause: ProblemCause;
   /** Set if the cause does not exist yet. The apply fails if an earlier change lets an untrusted user modify the path. */
   readonly ifShared?: { readonly path: string; readonly trustedUsers: readonly string[] };
+  /** Set if the apply fails only if an earlier change starts to use the step's object. */
+  readonly ifUsed?: true;
 }
 
 export interface PlanResponse {
@@ -151,6 +154,8 @@ export interface PlanResponse {
   readonly decision: Decision;
   /** The errors that are missing from `diagnostics`, or are warnings there, because other changes may resolve them. */
   readonly deferredErrors?: readonly DeferredError[];
+  /** The errors with which the removal of the stored object fails, unless an earlier change resolves them. */
+  readonly removalErrors?: readonly Diagnostic[];
   /**
    * The files that the planned change edits, as they are now. They are only used to compare the edits of one file, and
    * must never be shown or saved.

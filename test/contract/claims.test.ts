@@ -14,8 +14,6 @@ const withoutObject: Readonly<Record<string, string>> = {
 
 /** The kinds whose ID is their only claim. Steps with the same ID are compared by their observed settings. */
 const claimedById: Readonly<Record<string, string>> = {
-  container_network: "Only this kind creates the networks of an engine.",
-  container_volume: "Only this kind creates the volumes of an engine.",
   custom: "The user names the object, and its scripts can do anything.",
   debconf: "Only this kind writes the debconf database, in which a question has one name.",
   firewall_rule: "The ID is the normalised port, protocol, source and zone.",

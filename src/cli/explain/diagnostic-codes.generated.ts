@@ -390,6 +390,7 @@ export const diagnosticCodes: readonly string[] = [
   "null-variable-value",
   "number-loses-digits",
   "numeric-id-has-name",
+  "object-in-use",
   "object-not-deleted",
   "object-will-be-adopted",
   "open-files-limit-too-high",

@@ -3,7 +3,9 @@
  * Every doubt counts as an effect, because the plan would otherwise reject a configuration that can be applied.
  */
 import { posix } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
+import type { Claim, ClaimKey } from "../../resources/framework/claim.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Reach } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
@@ -25,6 +27,8 @@ export interface Footprint {
   readonly accounts: readonly string[];
   /** The step's requirements for the paths that it manages. The list is empty if `reach` is undefined. */
   readonly claims: readonly PathRequirement[];
+  /** The claims of a step whose reach is `containers`. */
+  readonly objects?: readonly Claim[];
 }
 
 /** The files that the account tools write. */
@@ -51,6 +55,8 @@ export function getFootprint(type: string, object: Value, realNames: RealNames |
     ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
   );
   if (hasUnknownPath) return unlimited;
+  if (kind.reach === "containers")
+    return { ...unlimited, reach: kind.reach, objects: kind.claims?.(plainObject(object), realNames) ?? [] };
   const claims = getPathClaims({
     type: { name: type, schema: kind.schema },
     planned: object,
@@ -87,6 +93,17 @@ const mayContain = (outer: string, inner: string): boolean =>
 const mayOverlap = (first: readonly string[], second: readonly string[]): boolean =>
   first.some((one) => second.some((other) => mayContain(one, other) || mayContain(other, one)));
 
+/** Checks whether a change manages one of the given objects. */
+const managesAny = ({ objects = [] }: Footprint, keys: readonly ClaimKey[]): boolean =>
+  objects.some(({ key, uses }) => uses === undefined && keys.some((one) => isDeepStrictEqual(one, key)));
+
+/** Checks whether a change uses an object that a step manages. */
+export const usesObject = ({ objects = [] }: Footprint, step: Footprint): boolean =>
+  managesAny(
+    step,
+    objects.flatMap(({ key, uses }) => (uses === undefined ? [] : [key])),
+  );
+
 /** Checks whether applying a step can create one of the given paths. */
 const mayCreate = ({ claims }: Footprint, paths: readonly string[]): boolean =>
   claims.length === 0 ||
@@ -118,6 +135,7 @@ export function mayAffect(
   isRemoval: boolean,
 ): boolean {
   if (change.reach === undefined) return true;
+  if (change.reach === "containers") return cause.type !== "objects" || managesAny(change, cause.keys);
   if (cause.type === "account")
     return change.reach === "accounts"
       ? cause.name === undefined || change.accounts.includes(cause.name)

@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import type { SharedParts } from "../../resources/framework/claim.ts";
+import type { Claim, ClaimKey, SharedParts } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
 import type { Operation, Refusal } from "../../resources/framework/operation.ts";
@@ -17,6 +17,8 @@ import type { RequirementFacts } from "../../resources/framework/requirements/fa
 import { notKnownYet, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
+import { at, pathEquals } from "../../values/path.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { createStepApply } from "../apply/apply-step.ts";
 import { decideOperations } from "../apply/converge.ts";
@@ -97,8 +99,30 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
 /** The codes of the errors that depend only on the existing users and groups. */
 const accountErrorCodes: ReadonlySet<string> = new Set(["gid-in-use", "group-in-use", "uid-in-use"]);
 
-/** Adds the possible cause to an error that an earlier change may resolve. */
-export function deferError(error: Diagnostic, found: ReadResult<unknown>, { login }: Session): DeferredError {
+/** Returns the keys of the claimed objects whose absence an error reports. */
+const listMissingKeys = (
+  { code, attribute = [] }: Diagnostic,
+  claims: readonly Claim[],
+): readonly ClaimKey[] =>
+  code === "referenced-object-not-found"
+    ? claims.flatMap(({ key, uses, setting }) =>
+        uses === "existing" && pathEquals(attribute, at(setting)) ? [key] : [],
+      )
+    : [];
+
+/**
+ * Adds the possible cause to an error that an earlier change may resolve.
+ *
+ * @param claims the claims of the step that reports the error
+ */
+export function deferError(
+  error: Diagnostic,
+  found: ReadResult<unknown>,
+  { login }: Session,
+  claims: readonly Claim[],
+): DeferredError {
+  const keys = listMissingKeys(error, claims);
+  if (keys.length > 0) return { error, cause: { type: "objects", keys } };
   if (accountErrorCodes.has(error.code)) return { error, cause: { type: "account" } };
   // Whether another user than root can read a path also depends on that user's groups.
   const dependsOnGroups = found.state === "unreadable" && getEffectiveUser(login) !== "root";
@@ -128,6 +152,18 @@ export const deferTrustRequirements = (
 
 const toError = ({ code, summary, detail, failureCause }: Refusal): Diagnostic =>
   withFailureCause(errorDiagnostic(code, summary, detail), failureCause);
+
+/** Returns the errors with which the apply fails if an earlier change starts to use the step's object. */
+export const deferErrorsIfUsed = (
+  kind: AnyStepImplementation,
+  object: PlainObject,
+  found: ReadResult<unknown>,
+): readonly DeferredError[] =>
+  (found.state === "present" ? (kind.checkIfUsed?.(found.facts, object) ?? []) : []).map((error) => ({
+    error,
+    cause: { type: "unknown" },
+    ifUsed: true,
+  }));
 
 /**
  * Returns the error for a requirement that the host does not meet yet. An account counts as missing even if a step

@@ -11,7 +11,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
-import { type Footprint, getFootprint, mayAffect } from "./footprint.ts";
+import { type Footprint, getFootprint, mayAffect, usesObject } from "./footprint.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
@@ -22,6 +22,7 @@ export interface SequencedChange extends PlannedObjectChange {
   readonly predecessors: readonly string[] | undefined;
   readonly realNames?: RealNames | undefined;
   readonly deferredErrors?: readonly DeferredError[] | undefined;
+  readonly removalErrors?: readonly Diagnostic[] | undefined;
 }
 
 /** The forecasts that no earlier change can invalidate. */
@@ -46,7 +47,8 @@ interface Modification {
  */
 export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
   const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
-  if (!changes.some((change) => mayBeIdle(change) || change.deferredErrors)) return { idle, failing };
+  if (!changes.some((change) => mayBeIdle(change) || change.deferredErrors || change.removalErrors))
+    return { idle, failing };
   const modifications = new Modifications([
     ...changes.filter(deletesObject).map((change) => toModification(change, true)),
     ...changes
@@ -59,18 +61,41 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     else idle.add(change);
   }
   for (const change of changes) {
-    if (change.deferredErrors === undefined) continue;
-    const own = toModification(change, false);
-    const errors = change.deferredErrors.flatMap(({ error, cause, ifShared }) => {
-      if (ifShared === undefined) return modifications.mayAffect(own, cause) ? [] : [error];
-      return modifications.listEarlier(own).some((one) => sharesPath(one, ifShared))
-        ? [asConsequence(error)]
-        : [];
-    });
+    const errors = [
+      ...confirmRemovalErrors(change, modifications),
+      ...confirmApplyErrors(change, modifications),
+    ];
     if (errors.length > 0) failing.set(change, errors);
   }
   return { idle, failing };
 }
+
+function confirmApplyErrors(change: SequencedChange, modifications: Modifications): readonly Diagnostic[] {
+  if (change.deferredErrors === undefined) return [];
+  const own = toModification(change, false);
+  return change.deferredErrors.flatMap(({ error, cause, ifShared, ifUsed }) => {
+    if (ifShared === undefined && !ifUsed) return modifications.mayAffect(own, cause) ? [] : [error];
+    const earlier = modifications.listEarlier(own);
+    if (ifShared === undefined) return earlier.some((one) => usesObject(one, own.footprint)) ? [error] : [];
+    return earlier.some((one) => sharesPath(one, ifShared)) ? [asConsequence(error)] : [];
+  });
+}
+
+const confirmRemovalErrors = (
+  change: SequencedChange,
+  modifications: Modifications,
+): readonly Diagnostic[] =>
+  change.removalErrors === undefined ||
+  !deletesObject(change) ||
+  modifications.mayPrecedeRemoval(toModification(change, true))
+    ? []
+    : change.removalErrors;
+
+/** Checks whether an old object is deleted before the creates and updates of the run. */
+const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: SequencedChange): boolean =>
+  action === "replace"
+    ? createFirst !== true
+    : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
 
 const isAction = ({ type }: SequencedChange): boolean => kinds.get(type)?.role === "action";
 
@@ -155,6 +180,13 @@ class Modifications {
     return (this.#byHost.get(footprint.host) ?? [])
       .filter((one) => !one.isRemoval && change.predecessors?.includes(one.change.resource))
       .map((one) => one.footprint);
+  }
+
+  /** Checks whether any other modification of the host may run before a removal. */
+  mayPrecedeRemoval({ change, footprint }: Modification): boolean {
+    const mayPrecede = ({ change: other, isRemoval }: Modification): boolean =>
+      other === change ? change.decision.createFirst === true : isRemoval || !isDeletedFirst(change);
+    return [footprint.host, undefined].some((host) => this.#byHost.get(host)?.some(mayPrecede));
   }
 
   /** Checks whether any modification that may run before a step can affect the given aspect of that step. */

@@ -38,6 +38,8 @@ export interface PlanCheckResult {
   /** See `Decision.needsNoOperationIfShared`. */
   readonly needsNoOperationIfShared?: boolean;
   readonly deferredErrors?: readonly DeferredError[];
+  /** See `PlanResponse.removalErrors`. */
+  readonly removalErrors?: readonly Diagnostic[];
   /** Whether the host was unreachable. */
   readonly unseen?: boolean;
   /** The canonical names that the host reported, such as `/run/x` for `/var/run/x`. See {@link ReadResult}. */

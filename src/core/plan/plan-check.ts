@@ -35,6 +35,7 @@ import {
 import { getReleasedParts } from "../claims/shared-parts.ts";
 import {
   deferError,
+  deferErrorsIfUsed,
   deferTrustRequirements,
   deferUnmetRequirement,
   forecastOperations,
@@ -150,7 +151,12 @@ export async function checkPlan(
     // A kind that only manages paths reports the same problems whether or not other steps change the host.
     const alone = others && kind.reach !== "paths" ? checkObject(false) : own;
     const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
-      deferError(withPermissionAdvice(session.login, error), found, session),
+      deferError(
+        withPermissionAdvice(session.login, error),
+        found,
+        session,
+        kind.claims?.(object, found.realNames) ?? [],
+      ),
     );
     const advised = checked.map((one) => withPermissionAdvice(session.login, one));
     return {
@@ -161,7 +167,12 @@ export async function checkPlan(
       deferredErrors:
         object.when instanceof Unknown
           ? []
-          : [...expected, ...unmet, ...deferTrustRequirements(operations ?? [], session)],
+          : [
+              ...expected,
+              ...unmet,
+              ...deferTrustRequirements(operations ?? [], session),
+              ...deferErrorsIfUsed(kind, object, found),
+            ],
       ...getSideEffects(kind, found, object, removals, changes),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,

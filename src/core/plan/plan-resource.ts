@@ -113,6 +113,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       ),
       ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
       ...(checkResult.deferredErrors?.length ? { deferredErrors: checkResult.deferredErrors } : {}),
+      ...(removalResult?.removalErrors?.length ? { removalErrors: removalResult.removalErrors } : {}),
       ...(checkResult.unseen ? { unseen: true } : {}),
       ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
     };

@@ -14,6 +14,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { withRemovableMembers } from "../members/track-list-items.ts";
@@ -59,7 +60,7 @@ export async function checkRemoval(
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.failedSessions.has(session)) return unread;
     const look = kind.leftover?.(stored);
-    const [checkResult, left, edits, removalNotes] = await Promise.all([
+    const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
         data,
@@ -67,6 +68,7 @@ export async function checkRemoval(
       }),
       look === undefined ? [] : checkRelatedObject(context, session, look),
       diffRemoval(context, kind, session, prior, data),
+      forecastRemoval(context, kind, session, prior, data),
       describeRemoval(context, kind, session, { prior, priorPrivate }, data),
     ]);
     const mayRemoveDirectories = [...(data.directories?.values() ?? [])].some((one) => one !== "existing");
@@ -74,6 +76,7 @@ export async function checkRemoval(
       ...unread,
       ...checkResult,
       ...edits,
+      ...forecast,
       ...(edits.needsNoOperation && mayRemoveDirectories && { needsNoOperation: false }),
       removalNotes,
       diagnostics: [...checkResult.diagnostics, ...left],

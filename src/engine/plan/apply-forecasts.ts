@@ -29,7 +29,7 @@ export function applyForecasts(
   for (const [{ instance }, errors] of failing) {
     const { subject, loaded, config, marks } = instance;
     for (const error of withoutSecrets(errors, unpack(config), marks))
-      problems.escalate(withInstanceLocation(subject, loaded!.resource, error));
+      problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
   }
   const steps = [...idle].map(({ instance }) => instance);
   const marked = new Set([...steps, ...findIdleHandlers(changing, steps)]);
@@ -81,6 +81,7 @@ function toSequencedChange(instance: PlannedInstance, shared: ReadonlyMap<string
     realNames: { ...existing?.realNames, ...instance.realNames },
     // A step with these settings is expected to fail at times.
     deferredErrors: (retries ?? ignoreErrors) === undefined ? instance.deferredErrors : undefined,
+    removalErrors: (retries ?? ignoreErrors) === undefined ? instance.removalErrors : undefined,
   };
 }
 

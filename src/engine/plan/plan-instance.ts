@@ -169,6 +169,7 @@ function toPlannedInstance(
       currentFiles: { ...first.currentFiles, ...final.currentFiles },
     }),
     ...(final.deferredErrors && { deferredErrors: final.deferredErrors }),
+    ...(first.removalErrors && { removalErrors: first.removalErrors }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),
   };
 }

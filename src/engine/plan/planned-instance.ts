@@ -1,6 +1,7 @@
 /** @module Defines the plan for one instance and converts it to the change that is shown to the user. */
 
 import type { DeferredError, PlanResponse, RealNames } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";
@@ -64,6 +65,8 @@ export interface PlannedInstance {
   readonly currentFiles?: PlanResponse["currentFiles"];
   /** See `PlanResponse.deferredErrors`. */
   readonly deferredErrors?: readonly DeferredError[];
+  /** See `PlanResponse.removalErrors`. */
+  readonly removalErrors?: readonly Diagnostic[];
   /** True if the object is to be created and its host was unreachable during planning. */
   readonly unseen?: boolean;
   /**

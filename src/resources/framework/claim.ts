@@ -35,6 +35,12 @@ export interface Claim {
    */
   readonly identifies?: boolean;
   /**
+   * Set if the step's own object holds the claimed one, as a container holds its network. The step is then removed before
+   * the step that manages the claimed object. The value states whether the object must exist beforehand, or is created
+   * implicitly if it is missing.
+   */
+  readonly uses?: "existing" | "implicit";
+  /**
    * The setting that the claim comes from. A conflict is reported at that setting. The claim does not apply if the
    * setting is externally managed, or if its value was only read from the host.
    */

@@ -240,10 +240,11 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { plan = {} }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { localTree, needs, sideEffects, contents, editedFiles, predict } = plan;
+  const { localTree, needs, sideEffects, contents, editedFiles, predict, checkIfUsed } = plan;
   return {
     localTree: localTree && ((config) => localTree(requests.config(config))),
     needs: needs && ((object, localFiles) => needs({ ...requests.plan(object), localFiles })),
+    checkIfUsed: checkIfUsed && ((facts, object) => checkIfUsed({ ...requests.plan(object), facts }) ?? []),
     sideEffects:
       sideEffects &&
       ((facts, object, removals, changes = []) => {
@@ -392,6 +393,7 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const { onDelete, onApply } = dataLoss ?? {};
   return {
     keepsByDefault: keepsByDefault,
+    forecastsRemoval: removal.forecast,
     removalSettings:
       asSettings &&
       ((prior) => requests.settings.merge(prior, asSettings({ prior: requests.stored(prior) }))),

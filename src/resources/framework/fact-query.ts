@@ -111,7 +111,7 @@ export interface CompositeFactQuery<F> {
  * - `refresh`: to refresh the state.
  * - `plan_check`: to check a planned change.
  * - `plan_create`: to check the plan for a new object.
- * - `plan_removal`: to describe which content a planned removal keeps or loses.
+ * - `plan_removal`: to forecast a planned removal, and to describe which content it keeps or loses.
  * - `in_place`: to detect before an apply whether another object has replaced the managed one.
  * - `act`: to determine the operations immediately before a change.
  * - `verify`: to verify the result after a change.

@@ -291,6 +291,10 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly removalSettings?: (prior: PlainObject) => PlainObject;
   /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
   readonly leftover?: (prior: PlainObject) => HostCheck | undefined;
+  /** Whether the plan calls {@link remove} to find out if a removal does nothing or is refused. Defaults to false. */
+  readonly forecastsRemoval?: boolean;
+  /** Returns the errors that the apply reports if an earlier step of the run starts to use the object. */
+  readonly checkIfUsed?: (facts: F, object: PlainObject) => readonly Diagnostic[];
   /** Returns the plan lines that state which content a removal keeps or loses. */
   readonly describeRemoval?: (prior: PlainObject, facts: F, createdContainer: boolean) => readonly string[];
   /**
@@ -511,5 +515,6 @@ export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "sc
  * - `paths`: the paths in its settings, their contents and their missing parent directories. A kind without paths
  *   changes nothing.
  * - `accounts`: the account that its ID names, and the files of that account.
+ * - `containers`: the containers, networks and volumes that it claims, and anything outside the container engine.
  */
-export type Reach = "paths" | "accounts";
+export type Reach = "paths" | "accounts" | "containers";

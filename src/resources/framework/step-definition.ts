@@ -355,6 +355,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
+   * Returns the errors that the apply reports if an earlier step of the run starts to use the object. The plan fails
+   * with them if such a step has a claim with `uses`.
+   */
+  readonly checkIfUsed?: (request: PlanRequest<S> & { readonly facts: F }) => Problems;
+  /**
    * Set to false to skip reading the host again when planning an update, even if `read.onFailure` is defined. Read
    * failures are then reported during the apply instead.
    */
@@ -475,6 +480,11 @@ export interface RemovalHooks<S, F, N extends string = never> {
   readonly describe?: (
     request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "createdContainer">,
   ) => readonly string[];
+  /**
+   * If true, the plan calls `delete` without running the operations. A removal without operations is then shown as a
+   * change of the state only, and a refusal fails the plan. The host is read with the purpose `plan_removal`. Default: false.
+   */
+  readonly forecast?: boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
 }

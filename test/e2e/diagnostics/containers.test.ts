@@ -73,5 +73,15 @@ describeLab("diagnostic codes of containers", () => {
       settings: 'name = "pages"; labels = { a = "1" }',
       detail: "the container reader uses it",
     });
+    triggers("container_network", "object-in-use", {
+      earlier: 'name = "joined"',
+      drift: "podman create --name guest --network joined localhost/web:1",
+      detail: "the container guest uses it",
+    });
+    triggers("container_volume", "object-in-use", {
+      earlier: 'name = "mounted"; on_remove = "delete"',
+      drift: "podman create --name writer -v mounted:/pages localhost/web:1",
+      detail: "the container writer uses it",
+    });
   });
 });

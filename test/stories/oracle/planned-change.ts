@@ -104,10 +104,15 @@ function coversKey(kind: string, settings: Settings, { key, before, after }: Dif
   return new RegExp(`^(?:${pattern})$`).test(key);
 }
 
-/** Returns whether a difference belongs to the object of a change. */
+/** Returns whether a difference belongs to the object of a change, or to a volume that it announces to create. */
 export const covers = (planned: PlannedChange, difference: Difference): boolean =>
   [planned.change.before, planned.change.after].some(
     (settings) => settings !== null && coversKey(getKind(planned), settings, difference),
+  ) || listCreatedVolumes(planned).includes(difference.key);
+
+const listCreatedVolumes = ({ conn3x }: PlannedChange): readonly string[] =>
+  (conn3x.besides ?? []).flatMap(
+    (text) => /^creates the (volume \S+)/.exec(text)?.[1]?.replace(" ", ":") ?? [],
   );
 
 /**

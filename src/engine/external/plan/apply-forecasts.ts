@@ -34,6 +34,7 @@ export function applyExternalForecasts(
         predecessors: loaded?.allPredecessors,
         realNames: { ...log.realNames(type, before), ...desired?.realNames },
         deferredErrors: loaded && desired?.deferredErrors,
+        removalErrors: log.removalErrors(type, before),
       };
     });
   const { idle, failing } = confirmForecasts(sequence);
@@ -44,7 +45,7 @@ export function applyExternalForecasts(
     plan: { ...plan, changes: plan.changes.map(mark) },
     errors: [...failing].flatMap(([{ change, loaded, after, marks }, errors]) =>
       withoutSecrets(errors, after, marks).map((error) =>
-        withInstanceLocation(change, loaded!.resource, error),
+        withInstanceLocation(change, loaded?.resource, error),
       ),
     ),
   };

@@ -89,6 +89,8 @@ export interface ProviderSideChannel {
    * refresh the object.
    */
   realNames(type: string, prior: Value): RealNames | undefined;
+  /** Returns the errors that the plan expects from removing a stored object. See `PlanResponse.removalErrors`. */
+  removalErrors(type: string, prior: Value): readonly Diagnostic[] | undefined;
   /**
    * Returns the details of the drift that the refresh found for a resource, as an object to spread into its
    * `PlannedChange`.
@@ -169,6 +171,7 @@ export function createProviderLog(
   const secrets = createSecretObjects();
   const wants = new Map<string, DesiredObjectSettings>();
   const realNames = new Map<string, RealNames>();
+  const removalErrors = new Map<string, readonly Diagnostic[]>();
   const differences = new Map(saved.differences);
   let hasUnknown = false;
   let planner: Provider | undefined;
@@ -218,6 +221,7 @@ export function createProviderLog(
         planner = provider;
         const response = await provider.planResource(request);
         const prior = objectKey(request.type, request.prior);
+        if (response.removalErrors !== undefined) removalErrors.set(prior, response.removalErrors);
         const schema = provider.schema.resources.get(request.type);
         if (schema !== undefined && !isNull(request.config)) {
           hasUnknown ||= !isWhollyKnown(request.config);
@@ -287,6 +291,7 @@ export function createProviderLog(
     adopt(type, planned) {
       for (const key of adoptionKeys(type, planned)) adopted.add(key);
     },
+    removalErrors: (type, prior) => removalErrors.get(objectKey(type, prior)),
     realNames: (type, prior) => realNames.get(objectKey(type, prior)),
     differences(type, refreshed) {
       const found =

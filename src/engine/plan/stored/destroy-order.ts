@@ -1,5 +1,6 @@
-/** @module Orders deletions in the reverse of the creation order. */
+/** @module Orders deletions in the reverse of the creation order, except that an object is deleted after its users. */
 
+import { findUsedObjects } from "../../../core/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { type DependenciesByNode, sortTopologically } from "../../graph/topological-sort.ts";
@@ -12,7 +13,9 @@ export function sortForDestroy(
   loaded: LoadedConfiguration,
 ): readonly PlannedInstance[] {
   const byResource = groupByResource(instances);
-  return resourceDestroyOrder(byResource, loaded).flatMap((resource) => byResource.get(resource)!);
+  return resourceDestroyOrder(byResource, loaded, findOwners(byResource)).flatMap(
+    (resource) => byResource.get(resource)!,
+  );
 }
 
 /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
@@ -20,11 +23,12 @@ export function destroyDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: LoadedConfiguration,
 ): DependenciesByNode {
-  const order = resourceDestroyOrder(byResource, loaded);
+  const owners = findOwners(byResource);
+  const order = resourceDestroyOrder(byResource, loaded, owners);
   const position = new Map(order.map((resource, i) => [resource, i]));
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
   for (const [resource, dependencies] of creationDependencies(byResource, loaded)) {
-    for (const dependency of dependencies) {
+    for (const dependency of new Set([...dependencies, ...(owners.get(resource) ?? [])])) {
       // The dependencies in the state and in the configuration may conflict. Keep only the edges that agree with the
       // destroy order, to avoid a cycle.
       if ((position.get(dependency) ?? -1) > position.get(resource)!) before.get(dependency)!.push(resource);
@@ -37,10 +41,26 @@ export const groupByResource = (
   instances: readonly PlannedInstance[],
 ): ReadonlyMap<string, readonly PlannedInstance[]> => groupBy(instances, ({ resource }) => resource);
 
-const resourceDestroyOrder = (
+function resourceDestroyOrder(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: LoadedConfiguration,
-): readonly string[] => [...sortTopologically(creationDependencies(byResource, loaded)).names].reverse();
+  owners: DependenciesByNode,
+): readonly string[] {
+  // A set keeps the first position of a resource, so an owner moves ahead of its users if it is declared after them.
+  const { names } = sortTopologically(creationDependencies(byResource, loaded));
+  return [...new Set(names.flatMap((name) => [...(owners.get(name) ?? []), name]))].reverse();
+}
+
+/** Maps each resource to the resources that manage the objects which its stored objects use. */
+function findOwners(byResource: ReadonlyMap<string, readonly PlannedInstance[]>): DependenciesByNode {
+  const stored = [...byResource.values()]
+    .flat()
+    .flatMap(({ resource, type, existing }) =>
+      existing ? [{ resource, type, planned: existing.object }] : [],
+    );
+  const byUser = groupBy(findUsedObjects(stored), ([user]) => user.resource);
+  return new Map([...byUser].map(([user, pairs]) => [user, pairs.map(([, owner]) => owner.resource)]));
+}
 
 /**
  * Returns the creation dependencies between the given resources, merged from the state and the current configuration.

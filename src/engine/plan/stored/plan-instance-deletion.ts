@@ -62,6 +62,9 @@ export async function planDelete(
     decision: { ...response.decision, action: "delete", reasons: [reason] },
     accesses: [],
     ...(response.currentFiles && { currentFiles: response.currentFiles }),
+    ...(response.removalErrors && {
+      removalErrors: withoutSecrets(response.removalErrors, object, refreshed.marks),
+    }),
   };
 }
 

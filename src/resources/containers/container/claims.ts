@@ -1,4 +1,4 @@
-/** @module Declares the claims of a container: its published ports and, with Quadlet, its unit. */
+/** @module Declares the claims of a container: its published ports, its networks and volumes and, with Quadlet, its unit. */
 import {
   type Claim,
   claimSettings,
@@ -6,8 +6,8 @@ import {
   knownStrings,
   type Planned,
 } from "../../framework/index.ts";
-import { expandPorts } from "./image-port-volume-syntax.ts";
-import type { ContainerSettings } from "./schema.ts";
+import { expandPorts, listNamedVolumes } from "./image-port-volume-syntax.ts";
+import { type ContainerSettings, isNetworkMode } from "./schema.ts";
 
 /** Returns the claims of a `container` step. Only a running container occupies its ports on the host. */
 export function claimContainer({
@@ -15,6 +15,8 @@ export function claimContainer({
   ports,
   running,
   quadlet,
+  networks,
+  volumes,
 }: Planned<ContainerSettings>): readonly Claim[] {
   const published = (running === true ? knownStrings(ports).flatMap(expandPorts) : []).flatMap((mapping) => {
     const [, hostPort, protocol = "tcp"] = /^(.*\d):\d+(?:\/(\w+))?$/.exec(mapping) ?? [];
@@ -22,6 +24,12 @@ export function claimContainer({
   });
   return [
     ...published.map((port) => ({ key: [`published port:${port}`], value: name, setting: "ports" })),
+    ...knownStrings(networks)
+      .filter((network) => !isNetworkMode(network))
+      .map((network): Claim => ({ key: [`network:${network}`], uses: "existing", setting: "networks" })),
+    ...listNamedVolumes(volumes).map(
+      (volume): Claim => ({ key: [`volume:${volume}`], uses: "implicit", setting: "volumes" }),
+    ),
     ...claimSettings([`container:${name}`], { quadlet }),
     ...(quadlet === true ? claimUnitState(name, { running }) : []),
   ];

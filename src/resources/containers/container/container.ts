@@ -17,6 +17,7 @@ import { defineStep, getFileText, type Planned, type SettingReader } from "../..
 import { claimContainer } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
+import { listNamedVolumes } from "./image-port-volume-syntax.ts";
 import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
@@ -48,6 +49,7 @@ export const containerKind = defineStep({
     })),
     lock: ({ settings }) => `container ${settings.name}`,
     claims: ({ settings }) => claimContainer(settings),
+    reach: "containers",
   },
   read: {
     query: containerFacts,
@@ -77,8 +79,12 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     (outdated || !facts.container) &&
     typeof planned.image === "string" &&
     findImagesByName(facts, planned.image).length === 0;
+  const newVolumes = listNamedVolumes(planned.volumes).filter(
+    (name) => facts.prerequisites?.includes(`volume ${name}`) === false,
+  );
   return [
     ...(pulls ? ["pulls the image"] : []),
+    ...newVolumes.map((name) => `creates the volume ${name} unless an earlier step does`),
     ...(outdated ? ["recreates the container, which discards any data outside its volumes"] : []),
   ];
 }

@@ -21,6 +21,7 @@ import {
   parseListOutput,
   toEngineSubject,
 } from "./engine.ts";
+import { listNamedVolumes } from "./image-port-volume-syntax.ts";
 import type { ContainerSettings } from "./schema.ts";
 
 /**
@@ -152,6 +153,7 @@ export const containerFacts = defineTextQuery<
 /**
  * Queries the host for the prerequisites of a container. The output has these lines:
  * - `network NAME` for each existing network;
+ * - `volume NAME` for each existing volume;
  * - `missing PATH` for each missing bind source;
  * - `generator` if Podman's systemd generator is installed;
  * - `root` if the effective user is root;
@@ -166,6 +168,9 @@ export const prerequisiteQuery: FollowUpHooks<ContainerSettings, ContainerFacts>
     const checks = [
       ...(knownStrings(networks).length > 0
         ? [script`${engine} network ls --format 'network {{.Name}}' || exit`]
+        : []),
+      ...(listNamedVolumes(volumes).length > 0
+        ? [script`${engine} volume ls --format 'volume {{.Name}}' || exit`]
         : []),
       // Only check for missing bind mount paths when running as root, because the Docker daemon can access paths that
       // an unprivileged user cannot.

@@ -3,7 +3,13 @@
  * podman-run(1).
  */
 
-import { hasLineBreak, normalizeSlashes, type Show } from "../../framework/index.ts";
+import {
+  hasLineBreak,
+  knownStrings,
+  normalizeSlashes,
+  type Plain,
+  type Show,
+} from "../../framework/index.ts";
 
 export const checkImage = (image: string, show: Show): string | undefined =>
   /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)
@@ -66,3 +72,7 @@ export function normalizeVolume(text: string): string {
     .filter(Boolean)
     .join(":");
 }
+
+/** Returns the names of the volumes in a container's `volumes`, without the bind mounts. */
+export const listNamedVolumes = (volumes: Plain): readonly string[] =>
+  knownStrings(volumes).flatMap((volume) => /^([^/:][^:]*):/.exec(volume)?.[1] ?? []);

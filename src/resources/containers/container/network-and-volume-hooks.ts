@@ -6,6 +6,7 @@
 import {
   type CommandResponse,
   type Desired,
+  errorAt,
   type FactQuery,
   findUnmetSettings,
   type IsSetAccessor,
@@ -76,7 +77,7 @@ export interface NetworkOrVolumeFacts<S> {
   readonly settings: NetworkOrVolumeValues<S> | undefined;
   /**
    * The reasons why the network or volume cannot be deleted, such as a container that uses it. They are queried only if
-   * a change requires deletion.
+   * a change may require deletion.
    */
   readonly removalBlockers?: readonly string[];
 }
@@ -89,6 +90,8 @@ interface NetworkOrVolumeDefinition<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
   readonly parse: (inspected: I) => NetworkOrVolumeValues<NoInfer<S>>;
+  /** The settings of an object that the engine creates for a container. Omit them if the engine never does that. */
+  readonly implicit?: NetworkOrVolumeValues<NoInfer<S>>;
   /** Returns the arguments for `network create` or `volume create`, excluding `--opt` and `--label`. */
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
@@ -99,6 +102,9 @@ interface NetworkOrVolumeDefinition<S, I> {
    */
   readonly listRemovalBlockers?: (engine: string, name: string) => Script;
 }
+
+/** The end of a removal blocker that names a container. */
+const inUse = " uses it";
 
 /** Returns the lifecycle hooks that the network and volume resources share. */
 export function defineRecreatableHooks<S extends SettingDeclarations, I>(
@@ -121,10 +127,12 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     facts: Facts;
     purpose: ReadPurpose;
   }): Probe | undefined {
-    if (purpose === "refresh" || findUnmet(settings, facts).length === 0) return undefined;
+    const mayDelete =
+      purpose === "plan_removal" || purpose === "act" || findUnmet(settings, facts).length > 0;
+    if (purpose === "refresh" || facts.settings === undefined || !mayDelete) return undefined;
     const { engine } = facts;
     const { name }: Planned<NetworkOrVolumeSettings> = settings;
-    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
+    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format ${`the container {{.Names}}${inUse}`} || exit`;
     return {
       type: "script",
       script: lines([users, ...(listRemovalBlockers ? [listRemovalBlockers(engine, name)] : [])]),
@@ -138,6 +146,27 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     return [
       persistentErrorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
     ];
+  }
+
+  /** A container creates a missing volume with the default settings, and then prevents its recreation. */
+  function checkIfUsed({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
+    const [setting] = findUnmet(planned, facts.settings ? facts : { ...facts, settings: kind.implicit });
+    if (setting === undefined) return [];
+    const detail = `An earlier step creates a container that uses the ${noun}, so ${setting} can no longer be changed. Move this step before the container's step.`;
+    return [errorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail)];
+  }
+
+  function removeIfUnused({
+    prior: { name },
+    facts,
+  }: {
+    prior: { readonly name: string };
+    facts: Facts;
+  }): readonly Operation[] {
+    const users = (facts.removalBlockers ?? []).filter((blocker) => blocker.endsWith(inUse));
+    if (users.length === 0) return remove(name, facts);
+    const detail = `The ${noun} ${name} cannot be removed, because ${users.join(", and ")}. First remove the container or disconnect it from the ${noun}, or set on_remove = "keep".`;
+    return [{ do: "refuse", code: "object-in-use", summary: "Object is in use", detail }];
   }
 
   function recreate(
@@ -155,7 +184,13 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
 
   return {
     settings: declarations,
-    occupies: { id: engineObjectId },
+    occupies: {
+      id: engineObjectId,
+      claims: ({ settings }: { settings: { readonly name: string } }) => [
+        { key: [`${noun}:${settings.name}`], setting: "name" },
+      ],
+      reach: "containers" as const,
+    },
     read: {
       query: buildQuery(kind),
       followUp: {
@@ -175,14 +210,15 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     },
     preconditions: checkRemovable,
     plan: {
+      checkIfUsed,
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
         findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length
           ? { text: [`removes and recreates the ${noun}`] }
           : undefined,
     },
     apply: recreate,
-    delete: ({ prior, facts }: { prior: { readonly name: string }; facts: Facts }) =>
-      remove(prior.name, facts),
+    delete: removeIfUnused,
+    removal: { forecast: true },
     import: engineObjectImport,
   };
 }

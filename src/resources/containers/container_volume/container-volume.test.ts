@@ -68,3 +68,20 @@ test("removes the volume only if on_remove is delete", () => {
     "remove the volume",
   ]);
 });
+
+test.each([
+  ["the container web uses it", "object-in-use"],
+  ["it may contain data", "remove the volume"],
+])("decides on a removal if %s", (blocker, expected) => {
+  const found = present({ ...(parse(existing).facts as object), removalBlockers: [blocker] });
+  expect(summarize(kind.remove(volume({ on_remove: "delete" }), found))).toEqual([expected]);
+});
+
+test.each([
+  ["a missing volume with labels", "[]\x1e", { labels: { backup: "daily" } }, 1],
+  ["a missing volume with the default settings", "[]\x1e", { driver: "local" }, 0],
+  ["a volume with other labels", existing, { labels: { backup: "weekly" } }, 1],
+  ["a volume that is up to date", existing, { labels: { backup: "daily" } }, 0],
+])("checks whether an earlier container may use %s", (_, inspected, values, errors) => {
+  expect(kind.checkIfUsed!(parse(inspected).facts, volume(values))).toHaveLength(errors);
+});

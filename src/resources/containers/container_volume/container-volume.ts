@@ -43,6 +43,7 @@ export const containerVolumeKind = defineStep({
       options,
       labels,
     }),
+    implicit: { driver: "local" },
     flags: ({ desired: { driver } }) => (driver === null ? [] : [`--driver=${driver}`]),
     // Only an empty volume may be recreated. If its files cannot be listed, for example with a non-local driver, assume
     // that it contains data.
@@ -52,5 +53,5 @@ export const containerVolumeKind = defineStep({
     ) => script`c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit
 c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may contain data'`,
   }),
-  removal: { keepsByDefault: true, dataLoss: { location: "the volume" } },
+  removal: { forecast: true, keepsByDefault: true, dataLoss: { location: "the volume" } },
 });

@@ -90,6 +90,7 @@ export const mysqlGrantKind = defineStep({
   ],
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
+  removal: { forecast: true },
   import: {
     format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
     parse({ id }) {

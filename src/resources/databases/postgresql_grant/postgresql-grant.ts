@@ -122,6 +122,7 @@ export const postgresqlGrantKind = defineStep({
       { ...facts, inherited: [] },
       ["table", "sequence"].flatMap((type) => listSharedNames(shared, type)),
     ),
+  removal: { forecast: true },
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {

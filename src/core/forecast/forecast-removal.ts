@@ -1,0 +1,41 @@
+/** @module Runs the removal logic of a step on the facts that the plan has read, without performing any operation. */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { Value } from "../../values/value.ts";
+import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** The outcome of a removal on the host as it is now. */
+interface RemovalForecast {
+  readonly needsNoOperation: boolean;
+  readonly removalErrors: readonly Diagnostic[];
+}
+
+/**
+ * Predicts whether a removal does nothing or is refused. Returns undefined if the kind does not support that, or if the
+ * object cannot be read.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function forecastRemoval(
+  context: ProviderContext,
+  kind: AnyStepImplementation,
+  session: Session,
+  prior: Value,
+  data: PrivateData,
+): Promise<RemovalForecast | undefined> {
+  if (kind.forecastsRemoval !== true) return undefined;
+  const found = await context.facts.read(session, kind, plainObject(prior), "plan_removal");
+  if (found.state !== "present") return undefined;
+  const applied = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
+  const operations = kind.remove(applied, found, data.holderMade, undefined, data.parents);
+  return {
+    needsNoOperation: operations.length === 0,
+    removalErrors: operations.flatMap((one) =>
+      one.do === "refuse" ? errorDiagnostic(one.code, one.summary, one.detail) : [],
+    ),
+  };
+}
