@@ -23,6 +23,7 @@ import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
+import { recordPeer } from "./objects/object-peers.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
@@ -116,6 +117,7 @@ export function createProvider({
     sharesOwnership,
     seesAllInstances,
     objects: createWrittenObjects(names),
+    peers: new Map(),
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
     guardedPaths: new Map(),
@@ -212,6 +214,7 @@ export function createProvider({
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);
       const data = decodePrivate(kind.schema, request.priorPrivate);
+      recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
       recordPlannedMembers(context, kind, request, planned, data);
       recordPlannedProvenance(context, kind, request, planned, data);
     },

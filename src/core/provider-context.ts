@@ -16,6 +16,7 @@ import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { type ProviderSshSettings, resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import type { ObjectPeer } from "./objects/object-peers.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
@@ -54,6 +55,8 @@ export interface ProviderContext {
    */
   readonly seesAllInstances: boolean;
   readonly objects: WrittenObjectTracker;
+  /** See `src/core/objects/object-peers.ts`. */
+  readonly peers: Map<string, ObjectPeer>;
   /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
   readonly deliveries: DeliveryRegistry;

@@ -91,6 +91,11 @@ export interface PlanRequest {
    * if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
+  /**
+   * Whether a new object may take computed values from another instance that manages it. The engine must then apply
+   * the plan without planning the instance again. Defaults to false.
+   */
+  readonly mayInherit?: boolean;
   /** Whether a step on another host may run first. Errors that it could resolve are then returned as deferred errors. */
   readonly followsOtherHosts?: boolean;
   /**

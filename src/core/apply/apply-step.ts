@@ -20,6 +20,7 @@ import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { recordAppliedMembers } from "../members/track-list-items.ts";
+import { recordPeer } from "../objects/object-peers.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
@@ -202,15 +203,17 @@ export async function buildStepResponse(
     const claimed = listExplicitSettings(kind, request.config, getStoredSettings(kind, request), applied);
     const recorded = recordAppliedMembers(work, localRequest, { before: before.found, state }, data);
     recordProvenance(work, applied, recorded);
+    const privateData = encodePrivate(kind.schema, {
+      ...withDirectories(work, state, before, recorded),
+      secrets,
+      claimed,
+      exact: after.exact,
+      editedFiles: after.editedFiles,
+    });
+    recordPeer(context, kind, { state, private: privateData, isApplied: true });
     return {
       state,
-      private: encodePrivate(kind.schema, {
-        ...withDirectories(work, state, before, recorded),
-        secrets,
-        claimed,
-        exact: after.exact,
-        editedFiles: after.editedFiles,
-      }),
+      private: privateData,
       diagnostics: warnings,
       ...(after.idle && { idle: true }),
       ...(after.wasUpToDate && { wasUpToDate: true }),

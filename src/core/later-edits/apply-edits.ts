@@ -17,7 +17,7 @@ import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
 import { decodePrivate } from "../stored/private-data.ts";
-import { getHostHash, getLaterEdits, getName, hasLaterEdits } from "./conceal-edits.ts";
+import { getEditHistory, getHostHash, getLaterEdits, getName, hasLaterEdits } from "./conceal-edits.ts";
 import { toEditStep } from "./edit-step.ts";
 
 /**
@@ -31,8 +31,8 @@ export async function applyLaterEdits(
 ): Promise<ConvergeResult> {
   const { context, session, kind, desired, request } = work;
   if (kind.delivery === undefined || !hasLaterEdits(request.prior, request.planned)) return result;
-  const [before, after] = [getLaterEdits(request.prior), getLaterEdits(request.planned)];
-  const old = decodePrivate(kind.schema, request.plannedPrivate).editedFiles;
+  const history = getEditHistory(context, kind, request.prior, request.planned, request.plannedPrivate);
+  const { before, after, records: old } = history;
   for (const path of findOutdatedFiles(before, after))
     if (old?.has(path)) context.deliveries.on(session).restored.add(path);
   const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];

@@ -2,15 +2,18 @@
  * @module Hides the later edits of a file from the step that delivers it, so that they do not count as drift. An edit
  * is hidden only while the file is exactly as the edits left it. Any other change makes the step deliver it again.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { findOutdatedFiles, parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
+import { findPeer } from "../objects/object-peers.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -51,6 +54,34 @@ interface EditHistory {
   readonly after: Plain;
   readonly records: EditedFileRecords | undefined;
 }
+
+/**
+ * Returns the edits that the files of a step have received, and those that are planned. The former come from another
+ * instance of the same object if the step is new, or if that instance has already been applied in this run.
+ */
+export function getEditHistory(
+  context: ProviderContext,
+  kind: Kind,
+  prior: Value,
+  planned: Value,
+  privateData: Uint8Array,
+): EditHistory {
+  const getId = (object: Value) => getFields(object)?.get("id")?.data;
+  const isNew = getId(prior) !== getId(planned) || wasSkipped(getFields(prior));
+  const peer = findPeer(context, kind, planned);
+  const latest =
+    peer !== undefined && (isNew || peer.isApplied) ? peer : { state: prior, private: privateData };
+  return {
+    before: getLaterEdits(latest.state),
+    after: getLaterEdits(planned),
+    records: decodePrivate(kind.schema, latest.private).editedFiles,
+  };
+}
+
+/** Checks whether the files of a step already have exactly the planned edits. */
+export const hasCompleteEdits = ({ before, after, records }: EditHistory): boolean =>
+  isDeepStrictEqual(before, after) &&
+  [...(records?.values() ?? [])].every(({ edited }) => edited !== undefined);
 
 /** Returns facts in which each file that is as its edits left it has the hash of its delivered content. */
 export function concealInFacts<F>(
@@ -93,8 +124,7 @@ export function concealLaterEdits(
   privateData: Uint8Array,
 ): ProviderContext {
   if (kind.role !== "step" || kind.delivery === undefined || !hasLaterEdits(prior, planned)) return context;
-  const records = decodePrivate(kind.schema, privateData).editedFiles;
-  const history = { before: getLaterEdits(prior), after: getLaterEdits(planned), records };
+  const history = getEditHistory(context, kind, prior, planned, privateData);
   // A kind may query only the files that `later_edits` names, and the files of removed edits are needed too.
   const all = [history.before, history.after].flatMap((list) => (Array.isArray(list) ? list : []));
   const read: FactReader["read"] = async (session, queried, object, purpose) => {

@@ -26,7 +26,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
-import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, nullValue, Unknown, type Value } from "../../values/value.ts";
 import {
   getPlannedRemovals,
   withAdvisorySettings,
@@ -42,7 +42,12 @@ import {
   listExpectedErrors,
 } from "../forecast/forecast-apply.ts";
 import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
-import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
+import {
+  concealLaterEdits,
+  getEditHistory,
+  hasCompleteEdits,
+  hasLaterEdits,
+} from "../later-edits/conceal-edits.ts";
 import type { ObjectExistsRequest, ObjectExistsResponse } from "../provider.ts";
 import {
   getSession,
@@ -162,7 +167,10 @@ export async function checkPlan(
     return {
       diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(advised, String(object.id), found), others),
       // The step that delivers a file applies the later edits, which are not among its own operations.
-      needsNoOperation: operations?.length === 0 && !hasLaterEdits(prior, planned),
+      needsNoOperation:
+        operations?.length === 0 &&
+        (!hasLaterEdits(prior, planned) ||
+          hasCompleteEdits(getEditHistory(context, kind, prior, planned, priorPrivate))),
       needsNoOperationIfShared: ifShared?.length === 0,
       deferredErrors:
         object.when instanceof Unknown
@@ -238,7 +246,8 @@ export async function findExistingObject(
   const hasHostObject = kind.role !== "action" && readsHost(kind) && !wasSkipped(getFields(planned));
   if (!hasHostObject || object.id instanceof Unknown) return {};
   try {
-    const found = await context.facts.read(session, kind, object, "in_place");
+    const { facts } = concealLaterEdits(context, kind, nullValue(planned.type), planned, new Uint8Array());
+    const found = await facts.read(session, kind, object, "in_place");
     const { found: is, removing } = describeExistingObject(kind, config, object, found, planned);
     return { ...(is && { found: is }), ...(removing !== undefined && { removing }) };
   } catch (error) {

@@ -20,6 +20,7 @@ import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
@@ -28,6 +29,7 @@ import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
+import { inheritComputedValues } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -55,7 +57,8 @@ export async function planResource(context: ProviderContext, request: PlanReques
       ? new Map()
       : await inspectLocalFiles(kind, request.config);
     const data = decodePrivate(kind.schema, request.priorPrivate);
-    const outcome = await decideChange(context, kind, request, data, local);
+    const decided = await decideChange(context, kind, request, data, local);
+    const outcome = withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned, data);
     recordPlannedProvenance(context, kind, request, planned, data);
@@ -126,6 +129,18 @@ export async function planResource(context: ProviderContext, request: PlanReques
       diagnostics: [toDiagnostic(error)],
     };
   }
+}
+
+/** Completes the plan of a new or newly enabled instance from another instance that manages the same object. */
+function withInheritedValues(
+  context: ProviderContext,
+  kind: Kind,
+  { prior, config, mayInherit }: PlanRequest,
+  outcome: PlannedValuesAndAction,
+): PlannedValuesAndAction {
+  const isNew = isNull(prior) || wasSkipped(getFields(prior));
+  if (!mayInherit || !isNew || !isWhollyKnown(config)) return outcome;
+  return { ...outcome, planned: inheritComputedValues(context, kind, outcome.planned) };
 }
 
 /**

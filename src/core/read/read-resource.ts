@@ -21,6 +21,7 @@ import { shareDirectories } from "../claims/created-directories.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords } from "../later-edits/conceal-edits.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
+import { recordPeer } from "../objects/object-peers.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
   getSession,
@@ -72,6 +73,8 @@ export async function readResource(
     const response = isAnotherMachine(data, machine)
       ? replacedMachineResponse(request, session)
       : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
+    if (why === "refresh")
+      recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
     // A missing object leaves the state, but its directories must pass to the instance that creates it again.
     if (isNull(response.state) && !response.rebuilt) shareDirectories({ context, session, kind }, data);
     return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));

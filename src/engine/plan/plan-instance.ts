@@ -288,6 +288,7 @@ async function requestPlans(
     dependencies,
   }: ProviderPlanInput & { readonly dependencies: readonly DependencyChange[] },
 ): Promise<ProviderPlanResponses> {
+  const isForced = existing !== undefined && forcedReplacement(existing, instance.replacing) !== undefined;
   const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
@@ -296,8 +297,9 @@ async function requestPlans(
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
+    ...(!isForced && { mayInherit: true }),
   };
-  if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
+  if (existing === undefined || isForced) {
     // A replacement is planned without prior state, which would skip the check that a disk still has the expected UUID.
     // Plan against the existing object first, so that a swapped disk is reported as an error.
     if (existing !== undefined && hasIdentityError(existing.object)) {

@@ -75,6 +75,11 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly reveals?: readonly string[];
   /**
+   * For a computed attribute that only an apply can determine, the settings that it depends on. A new instance takes the
+   * value from another instance of the same object whose settings are equal, so that renaming a step changes nothing.
+   */
+  readonly inheritedIfEqual?: readonly string[];
+  /**
    * Whether the setting affects the host (default: true). If false, editing it does not change the resource's
    * `revision` attribute, so handlers are not triggered (rule C3).
    */
@@ -320,6 +325,7 @@ export interface References<N> {
 type ReferencedSettingNames<O> =
   | (O extends { readonly follows: readonly (infer N)[] } ? N : never)
   | (O extends { readonly reveals: readonly (infer N)[] } ? N : never)
+  | (O extends { readonly inheritedIfEqual: readonly (infer N)[] } ? N : never)
   | (O extends { readonly writeOnly: infer N } ? N : never)
   | (O extends { readonly twin: infer N } ? N : never)
   | (O extends { readonly occupies: () => unknown }

@@ -41,7 +41,13 @@ import { getTimeout, isEdited } from "../shared/settings.ts";
 import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
 import { emptyEnvironment, installEnvironment, type VirtualenvChange } from "./install.ts";
 import { findChangedSources } from "./reinstall.ts";
-import { environmentSettings, type PythonEnvironmentSettings, parseProjectName } from "./schema.ts";
+import {
+  environmentSettings,
+  installSettings,
+  type PythonEnvironmentSettings,
+  parseProjectName,
+  requirementSettings,
+} from "./schema.ts";
 
 const exists = ({ condition }: VirtualenvFacts): boolean => condition === "working" || condition === "broken";
 
@@ -115,13 +121,10 @@ const listDrift = (
     ),
 ];
 
-const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
-
 /** Marks `versions` as "known after apply" if the apply has to run pip. */
 function planEnvironment({ diff }: ModifyRequest<PythonEnvironmentSettings>): void {
   const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isIgnored("path");
-  if (!hasDrifted && !hasAnyChange(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
-    return;
+  if (!hasDrifted && !hasAnyChange(diff, installSettings)) return;
   diff.setNew("differing", []);
   diff.setNewComputed("versions");
 }

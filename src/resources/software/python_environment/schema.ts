@@ -31,6 +31,12 @@ const checkLocation = (url: string, show: Show) =>
   rejectUrlCredentials(url, "store the credentials in the owner's .netrc file instead") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
+/** The settings that select the packages to install. */
+export const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
+
+/** The settings that make the apply run pip if one of them changes. */
+export const installSettings = [...requirementSettings, "python", "system_site_packages", "owner"] as const;
+
 export const environmentSettings = {
   path: {
     ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
@@ -80,6 +86,7 @@ export const environmentSettings = {
   versions: stringMap({
     computed: true,
     observed: true,
+    inheritedIfEqual: installSettings,
     description:
       "The versions of all packages in the environment after the last apply, keyed by normalised package name.",
   }),

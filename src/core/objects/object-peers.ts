@@ -1,0 +1,64 @@
+/**
+ * @module Passes the records of an instance to other instances that manage the same object, such as a renamed step.
+ * The host alone does not show from which URL a file was downloaded, or which of its changes are later edits.
+ */
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { memoize } from "../../values/memoize.ts";
+import { setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
+import { isNull, isUnknown, type Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+import { decodePrivate } from "../stored/private-data.ts";
+
+/** The latest known state of any instance that manages an object. */
+export interface ObjectPeer {
+  readonly state: Value;
+  readonly private: Uint8Array;
+  /** Whether this run has applied the instance. Its records then replace those of all other instances. */
+  readonly isApplied: boolean;
+}
+
+const listInheritable = memoize((schema: ResourceSchema) =>
+  attributeEntries(schema).flatMap(([name, { inheritedIfEqual }]) =>
+    inheritedIfEqual === undefined ? [] : [{ name, settings: inheritedIfEqual }],
+  ),
+);
+
+/** Returns undefined if the object has no records to pass on, or if its host or ID is unknown. */
+function getPeerKey(context: ProviderContext, { type, schema }: Kind, object: Value): string | undefined {
+  const fields = getFields(object);
+  const [id, edits] = [fields?.get("id")?.data, fields?.get("later_edits")];
+  if (typeof id !== "string" || wasSkipped(fields)) return undefined;
+  if (listInheritable(schema).length === 0 && (edits === undefined || isNull(edits))) return undefined;
+  const session = findSession(context, getSshBlock(object));
+  return session && `${getHostIdentity(session)} ${type} ${id}`;
+}
+
+/** Records a refreshed, stored or applied instance. */
+export function recordPeer(context: ProviderContext, kind: Kind, peer: ObjectPeer): void {
+  const key = getPeerKey(context, kind, peer.state);
+  if (key !== undefined) context.peers.set(key, peer);
+}
+
+/** Returns the latest instance that manages a planned object. It can be the planned instance itself. */
+export function findPeer(context: ProviderContext, kind: Kind, planned: Value): ObjectPeer | undefined {
+  const key = context.peers.size === 0 ? undefined : getPeerKey(context, kind, planned);
+  return key === undefined ? undefined : context.peers.get(key);
+}
+
+/** Completes a planned object with the attributes that it inherits from an instance that has not drifted. */
+export function inheritComputedValues(context: ProviderContext, kind: Kind, planned: Value): Value {
+  const peer = findPeer(context, kind, planned);
+  if (peer === undefined || decodePrivate(kind.schema, peer.private).applied.size > 0) return planned;
+  const [own, other] = [getFields(planned)!, getFields(peer.state)!];
+  return listInheritable(kind.schema)
+    .filter(({ name }) => isUnknown(own.get(name)!) && !isNull(other.get(name)!))
+    .filter(({ settings }) => settings.every((one) => valuesEqual(own.get(one)!, other.get(one)!)))
+    .reduce((object, { name }) => setPath(object, at(name), () => other.get(name)!), planned);
+}
