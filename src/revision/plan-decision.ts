@@ -49,6 +49,8 @@ export type ChangeReasonKind =
   /** A setting that identifies the resource, such as a file's `path`, has changed. */
   | "identity"
   | "cannot_update"
+  /** The step edits a file that an earlier step no longer delivers. */
+  | "no_longer_delivered"
   | "last_apply_failed"
   /** The user requested the replacement with `-replace`. */
   | "requested"

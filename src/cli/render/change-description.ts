@@ -189,6 +189,8 @@ export function describeReason(
       return `${paths.length === 0 ? "it" : pathList(paths)} cannot be changed in place`;
     case "last_apply_failed":
       return "its last apply failed";
+    case "no_longer_delivered":
+      return "an earlier step no longer delivers its file";
     case "requested":
       return "-replace was used";
     case "deposed":

@@ -9,7 +9,7 @@ import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import type { PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { getLaterEdits } from "./conceal-edits.ts";
 
 /**
@@ -29,6 +29,14 @@ export function getPlanSchema(
     attributes: { ...attributes, later_edits: { ...attributes.later_edits!, hostEffect: true } },
   };
 }
+
+/** Returns the normalised paths of the files that a stored step has delivered and later steps have edited. */
+export const listEditedFiles = (
+  schema: ResourceSchema,
+  stored: Value,
+  privateData: Uint8Array,
+): readonly string[] =>
+  getLaterEdits(stored) === null ? [] : [...(decodePrivate(schema, privateData).editedFiles?.keys() ?? [])];
 
 /** Returns the paths of the files that a step must deliver again to undo an edit. */
 function listFilesToRestore(prior: Value, after: Value, { editedFiles }: PrivateData): readonly string[] {

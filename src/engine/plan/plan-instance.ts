@@ -12,6 +12,8 @@ import {
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsAnyMark, unmarkDeep, type ValuePathWithMarks } from "../../values/marks.ts";
 import { pack } from "../../values/packed-value.ts";
@@ -65,6 +67,8 @@ export interface InstanceToPlan {
   readonly followsOtherHosts: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
+  /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
+  readonly isOrphanedEdit?: boolean;
   /** Deduplicates SSH settings, so that instances on the same host share one copy in memory. */
   readonly share: ValueInterner;
   /** Returns the planned changes of the instances that this instance refers to. */
@@ -105,10 +109,11 @@ export async function planInstance(
   const addressWarning = refreshed === undefined ? undefined : hostAddressChangedWarning(refreshed);
   if (addressWarning !== undefined) problems.report(addressWarning);
   const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
-  const responses = await requestPlans(provider, { instance, config, marks, existing, dependencies });
+  const forced = existing && forcedReplacement(existing, getReplaceReason(instance, config));
+  const responses = await requestPlans(provider, { forced, instance, config, marks, existing, dependencies });
   if (!report(hide(responses.first.diagnostics)) || !report(hide(responses.final.diagnostics)))
     return undefined;
-  const decision = buildDecision(responses, instance, existing, dependencies);
+  const decision = buildDecision(responses, instance, { existing, forced }, dependencies);
   if (decision.action === "replace" && loaded.lifecycle.preventDestroy) {
     report([destroyPreventedError(subject, "replaced")]);
     return undefined;
@@ -120,6 +125,13 @@ export async function planInstance(
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
 }
+
+/** Returns the engine's reason to replace an instance. An orphaned edit that is being disabled is simply removed. */
+const getReplaceReason = ({ replacing, isOrphanedEdit }: InstanceToPlan, config: Value): Reason | undefined =>
+  replacing ??
+  (isOrphanedEdit && isSkippedByCondition(getFields(config)!) !== true
+    ? { kind: "no_longer_delivered" }
+    : undefined);
 
 /** An instance with its evaluated configuration and existing object, ready to be sent to the provider. */
 interface ProviderPlanInput extends EvaluatedInstanceConfig {
@@ -285,10 +297,13 @@ async function requestPlans(
     config,
     marks,
     existing,
+    forced,
     dependencies,
-  }: ProviderPlanInput & { readonly dependencies: readonly DependencyChange[] },
+  }: ProviderPlanInput & {
+    readonly forced: Reason | undefined;
+    readonly dependencies: readonly DependencyChange[];
+  },
 ): Promise<ProviderPlanResponses> {
-  const isForced = existing !== undefined && forcedReplacement(existing, instance.replacing) !== undefined;
   const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
@@ -297,9 +312,9 @@ async function requestPlans(
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),
-    ...(!isForced && { mayInherit: true }),
+    ...(forced === undefined && { mayInherit: true }),
   };
-  if (existing === undefined || isForced) {
+  if (existing === undefined || forced !== undefined) {
     // A replacement is planned without prior state, which would skip the check that a disk still has the expected UUID.
     // Plan against the existing object first, so that a swapped disk is reported as an error.
     if (existing !== undefined && hasIdentityError(existing.object)) {
@@ -321,11 +336,10 @@ async function requestPlans(
  */
 function buildDecision(
   { first, final }: ProviderPlanResponses,
-  { loaded, refreshed, replacing, interruptedCreate }: InstanceToPlan,
-  existing: RefreshedInstance | undefined,
+  { loaded, refreshed, interruptedCreate }: InstanceToPlan,
+  { existing, forced }: Pick<ProviderPlanInput, "existing"> & { readonly forced: Reason | undefined },
   dependencies: readonly DependencyChange[],
 ): Decision {
-  const forced = existing && forcedReplacement(existing, replacing);
   const { needsNoOperation: _, ...decision } = {
     ...first.decision,
     ...chooseAction(first, existing, refreshed, forced),

@@ -16,6 +16,7 @@ import {
 } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { changingDependencies } from "./change-reasons.ts";
+import { createOrphanedEditFinder, type OrphanedEditFinder } from "./orphaned-edits.ts";
 import { planData } from "./plan-data-sources.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
@@ -34,13 +35,16 @@ export async function planResources(
   problems: DiagnosticCollector,
 ): Promise<void> {
   const started = new Map<string, Promise<void>>();
+  const orphans = createOrphanedEditFinder(planning);
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
-    const before = needed.map((reference) => started.get(reference));
+    const before = [...needed, ...orphans.listPrerequisites(resource)].map((reference) =>
+      started.get(reference),
+    );
     started.set(
       address,
-      Promise.all(before).then(() => planResource(planning, resource, problems)),
+      Promise.all(before).then(() => planResource(planning, resource, orphans, problems)),
     );
   }
   await Promise.all(started.values());
@@ -78,13 +82,14 @@ function findReplaceReason(
 async function planResource(
   planning: PlannerWorkingState,
   loaded: LoadedResource,
+  orphans: OrphanedEditFinder,
   problems: DiagnosticCollector,
 ): Promise<void> {
   const { scopes, provider, values } = planning;
   const { address } = loaded.resource;
   // If a referenced resource failed to plan, any error in this resource would only be a consequence of that failure.
   if (!loaded.references.every((reference) => planning.planned.has(reference))) return;
-  const instances = expandInstances(planning, loaded, problems);
+  const instances = expandInstances(planning, loaded, orphans, problems);
   if (instances === undefined) return;
   if (loaded.resource.mode === "data") {
     const chosen = instances.filter(({ subject }) => planning.selection.includes(address, subject));
@@ -156,6 +161,7 @@ const mayBeInEffect = ({ planned }: PlannedInstance): boolean =>
 function expandInstances(
   planning: PlannerWorkingState,
   loaded: LoadedResource,
+  orphans: OrphanedEditFinder,
   problems: DiagnosticCollector,
 ): readonly InstanceToPlan[] | undefined {
   const { resource, type, module } = loaded;
@@ -168,20 +174,21 @@ function expandInstances(
   const stored = planning.refreshed.get(address);
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   return listInstanceKeys(expansion).map((key) => {
-    const self = getInstanceBindings(expansion, key);
+    const [self, refreshed] = [getInstanceBindings(expansion, key), stored?.get(key)];
     return {
       loaded,
       key,
-      subject: stored?.get(key)?.subject ?? getInstanceSubject(resource, address, key, expansion),
+      subject: refreshed?.subject ?? getInstanceSubject(resource, address, key, expansion),
       self,
       validated: planning.validated.get(instanceAddress(address, key)),
       share: planning.share,
       dependencies: (referring) => changingDependencies(referring, planning.planned),
-      refreshed: stored?.get(key),
+      refreshed,
       interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
       followsOtherHosts,
       replacing: findReplaceReason(planning, loaded, key, self, problems),
+      ...(refreshed !== undefined && orphans.isOrphaned(loaded, refreshed) && { isOrphanedEdit: true }),
     };
   });
 }

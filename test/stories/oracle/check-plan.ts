@@ -34,6 +34,17 @@ function checkDetails(difference: Difference, causes: readonly PlannedChange[], 
   if (omitted.length > 0) throw new Violation("G3 the plan omits a removed line", kinds, omitted);
 }
 
+const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
+
+/** Returns whether one change removes the contents of a directory, and the other one creates a file there again. */
+const recreatesFile = (removal: PlannedChange, { change, conn3x }: PlannedChange): boolean =>
+  ["removed", "replaced"].includes(removal.conn3x.effect) &&
+  conn3x.effect === "replaced" &&
+  String(change.after?.path).startsWith(`${removal.change.before?.path}/`);
+
+const mayCancelOut = (a: PlannedChange, b: PlannedChange): boolean =>
+  getObject(a) === getObject(b) || recreatesFile(a, b) || recreatesFile(b, a);
+
 /**
  * Throws a Violation if the plan omits a difference, or shows a change that caused none.
  * @param planText the printed plan, which includes the warnings that the JSON plan does not contain
@@ -49,7 +60,6 @@ export function checkPlanIsComplete(
     if (causes.length === 0) throw new Violation("G3 the plan omits a change", [difference.key], difference);
     checkDetails(difference, causes, planText);
   }
-  const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
   const idle = changes.filter(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
@@ -57,7 +67,7 @@ export function checkPlanIsComplete(
       !(change.conn3x.effect === "removed" && listKeptPaths(change).length > 0) &&
       !differences.some((difference) => covers(change, difference)) &&
       // Snapshots cannot show two changes of one object that cancel each other out.
-      !changes.some((other) => other !== change && getObject(other) === getObject(change)),
+      !changes.some((other) => other !== change && mayCancelOut(change, other)),
   );
   const subjects = idle.map((change) => `${getKind(change)} ${change.conn3x.effect}`);
   if (idle.length > 0)

@@ -1,0 +1,81 @@
+/**
+ * @module Finds the edits that outlive the step that delivered their file. Removing that step deletes the file, so such
+ * an edit is replaced. It then creates the file again, and records that it did.
+ */
+import { listEditedFiles } from "../../core/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
+import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
+import type { Value } from "../../values/value.ts";
+import type { LoadedResource } from "../evaluate/load-configuration.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
+import type { PlannerWorkingState } from "./planning-state.ts";
+import type { RefreshedInstance } from "./stored/refresh.ts";
+
+/** Detects orphaned edits while the resources of a configuration are planned. */
+export interface OrphanedEditFinder {
+  /** Returns the addresses of the resources that must be planned before {@link isOrphaned} is called for a resource. */
+  listPrerequisites(resource: LoadedResource): readonly string[];
+  /** Checks whether a stored edit belongs to a file that an earlier step has delivered and no longer delivers. */
+  isOrphaned(resource: LoadedResource, edit: RefreshedInstance): boolean;
+}
+
+/** Indexes the edited files of the stored delivering steps. */
+export function createOrphanedEditFinder({
+  refreshed,
+  planned,
+  loaded,
+  selection,
+}: PlannerWorkingState): OrphanedEditFinder {
+  const deliveries = [...refreshed.values()]
+    .flatMap((instances) => [...instances.values()])
+    .filter(({ resource, subject }) => selection.includes(resource, subject))
+    .flatMap((stored) =>
+      listEditedFiles(stored.type.schema, stored.object, stored.private).map((path) => ({ stored, path })),
+    );
+  const byFile = groupBy(deliveries, ({ stored, path }) => getFileKey(stored, path));
+  const findDeliveries = (edit: RefreshedInstance) => {
+    const path =
+      getPathOccupant(edit.type.schema)?.amends === "content" ? getOwnPath(edit.object) : undefined;
+    return path === undefined ? [] : (byFile.get(getFileKey(edit, path)) ?? []);
+  };
+  const listEarlierDeliverers = ({ allPredecessors }: LoadedResource) =>
+    allPredecessors.filter((one) => getPathOccupant(loaded.resources.get(one)!.type.schema)?.delivers);
+  return {
+    listPrerequisites(resource) {
+      const stored = byFile.size === 0 ? [] : (refreshed.get(resource.resource.address)?.values() ?? []);
+      return [...stored].some((one) => findDeliveries(one).length > 0) ? listEarlierDeliverers(resource) : [];
+    },
+    isOrphaned(resource, edit) {
+      const found = findDeliveries(edit);
+      if (found.length === 0 || wasSkipped(getFields(edit.object))) return false;
+      const earlier = listEarlierDeliverers(resource);
+      const isPlannedLater = (address: string) => loaded.resources.has(address) && !earlier.includes(address);
+      if (found.some(({ stored }) => isPlannedLater(stored.resource))) return false;
+      const delivers = (one: PlannedInstance) =>
+        one.subject.host === edit.subject.host &&
+        (one.decision.action !== "none" || found.some(({ stored }) => stored === one.existing)) &&
+        mayContain(one.planned, found[0]!.path);
+      // A resource is missing if its plan has failed.
+      return earlier.every((address) => planned.get(address)?.some(delivers) === false);
+    },
+  };
+}
+
+const getFileKey = ({ subject }: RefreshedInstance, path: string): string =>
+  JSON.stringify([subject.circuit, subject.host, path]);
+
+/** Returns the normalised `path` setting of an object, or undefined if it is unknown. */
+function getOwnPath(object: Value): string | undefined {
+  const path = getFields(object)?.get("path")?.data;
+  return typeof path === "string" ? removeExtraSlashes(path) : undefined;
+}
+
+function mayContain(deliverer: Value, path: string): boolean {
+  const root = getOwnPath(deliverer);
+  return (
+    !wasSkipped(getFields(deliverer)) && (root === undefined || getDeliveredName(root, path) !== undefined)
+  );
+}
