@@ -55,6 +55,8 @@ export interface GitFacts extends ResolvedDirectory {
   readonly remote?: ReadonlyMap<string, string>;
   /** The default branch of the remote repository. It is only read during a refresh, and if `ref` is not set. */
   readonly defaultBranch?: string | undefined;
+  /** The work that keeps a checkout on the host, apart from modified files. It is only read for the plan of a removal. */
+  readonly localWork?: { readonly untracked: readonly string[]; readonly hasHistory: boolean };
 }
 
 export type GitQueryKey = readonly [path: string, owner: string, ...editedNames: string[]];

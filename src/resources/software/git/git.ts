@@ -14,7 +14,6 @@ import {
   type ApplyRequest,
   at,
   claimSettings,
-  type DeleteRequest,
   type Desired,
   type Diagnostic,
   type Displayed,
@@ -22,13 +21,10 @@ import {
   definiteValue,
   describeEach,
   describeLaterEdits,
-  describeLostEdits,
   didYouMean,
-  enterDirectory,
   excerpt,
   getPathKey,
   hasAnyChange,
-  lines,
   listRevertedDrift,
   type ModifyRequest,
   missingProgramError,
@@ -43,31 +39,22 @@ import {
   pathLock,
   persistentErrorAt,
   type ReadRequest,
-  raw,
   realPathId,
   refuseUntrustedEntry,
-  removeWithContents,
-  reportKept,
   reportReadFailure,
   requireOwnerAndGroup,
   type Stored,
-  script,
   truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import {
-  asOwnerFunctions,
-  describeOwnerMismatch,
-  runAsOwner,
-  warnAboutOwner,
-} from "../shared/run-as-owner.ts";
+import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
-import { gitDelivery, listEditedFiles, restoreEditedFiles } from "./delivery.ts";
-import { type GitCheckoutStatus, type GitFacts, gitEnvironment, gitFacts, gitTrustChecks } from "./facts.ts";
-import isDisposableScript from "./is-disposable.sh";
+import { gitDelivery, listEditedFiles } from "./delivery.ts";
+import { type GitCheckoutStatus, type GitFacts, gitFacts } from "./facts.ts";
 import { listCheckoutFiles } from "./list-files.ts";
 import { remoteReferences, warnOfMovedRef } from "./remote.ts";
+import { deleteCheckout, describeRemoval, withLocalWork } from "./remove.ts";
 import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
 export const gitKind = defineStep({
@@ -97,7 +84,7 @@ export const gitKind = defineStep({
   },
   read: {
     query: gitFacts,
-    followUp: remoteReferences,
+    followUp: withLocalWork(remoteReferences),
     exists: ({ facts }) => facts.checkout !== undefined,
     values: readValues,
     warnings: warnOfMovedRef,
@@ -289,44 +276,3 @@ function resolveRef(ref: string | null, { remote, defaultBranch }: GitFacts) {
 const isUpToDate = (checkout: GitCheckoutStatus, desired: Desired<GitSettings>): boolean =>
   (["url", "commit", "branch"] as const).every((name) => checkout[name] === desired[name]) &&
   (desired.modified === null || listDrift(checkout, desired).length === 0);
-
-function describeRemoval({
-  prior: { path, on_remove },
-  facts: { checkout },
-}: Pick<DeleteRequest<GitSettings, GitFacts>, "prior" | "facts">): readonly string[] {
-  const files = checkout === undefined ? [] : listEditedFiles(checkout, undefined);
-  if (on_remove === "delete") return describeLostEdits(files.map((name) => `${path}/${name}`));
-  return files.length === 0
-    ? []
-    : [`keeps ${path}, because it has modified files: ${truncateDriftList(files).join(", ")}`];
-}
-
-function deleteCheckout({
-  prior,
-  facts,
-  keepsDirectory,
-}: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
-  const { path } = prior;
-  if (facts.checkout === undefined) return [];
-  const isDisposable = lines([
-    gitEnvironment(),
-    gitTrustChecks,
-    restoreEditedFiles(facts.checkout),
-    raw(isDisposableScript),
-  ]);
-  const ifDisposable = script`(${enterDirectory(path, true)}
-${asOwnerFunctions}
-c3x_find_owner
-c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }
-${removeWithContents(path, keepsDirectory)}`;
-  const remove = prior.on_remove === "delete" ? removeWithContents(path) : ifDisposable;
-  return [
-    {
-      do: "script",
-      script: remove,
-      purpose: `remove the checkout ${path}`,
-      dedicatedChannel: true,
-      work: `git ${path}`,
-    },
-  ];
-}
