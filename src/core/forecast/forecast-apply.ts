@@ -76,11 +76,16 @@ export function listExpectedErrors(
   const reported = selectPlanDiagnostics(checked, false);
   const errors = reported.filter(({ severity }) => severity === "error");
   const refusal = operations.find((operation) => operation.do === "refuse");
-  if (errors.length > 0 || refusal === undefined) return errors;
+  if (errors.length > 0 || operations.length === 0) return errors;
+  if (refusal === undefined)
+    return reported.filter(announcesFailure).map((warning) => ({ ...warning, severity: "error" }));
   if (reported.length === 0) return [toError(refusal)];
   // This problem is a warning only because the check does not know the deletions of the run.
   return reported.flatMap((one) => (one.code === "path-type-conflict" ? { ...one, severity: "error" } : []));
 }
+
+/** Checks whether a warning states that the step will fail. It is a warning only so that other hosts can proceed. */
+export const announcesFailure = ({ code }: Diagnostic): boolean => code === "git-local-changes";
 
 /** The codes of the errors that depend only on the objects at the paths of their step. */
 const pathErrorCodes: ReadonlySet<string> = new Set([
@@ -90,6 +95,7 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
   "file-change-blocked",
   "file-edit-blocked",
   "file-not-found",
+  "git-local-changes",
   "link-change-blocked",
   "not-a-directory",
   "path-type-conflict",

@@ -12,6 +12,7 @@ import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
 import { type Footprint, getFootprint, mayAffect, usesObject } from "./footprint.ts";
+import { announcesFailure } from "./forecast-apply.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
@@ -74,6 +75,7 @@ function confirmApplyErrors(change: SequencedChange, modifications: Modification
   if (change.deferredErrors === undefined) return [];
   const own = toModification(change, false);
   return change.deferredErrors.flatMap(({ error, cause, ifShared, ifUsed }) => {
+    if (announcesFailure(error) && modifications.hostCount > 1) return [];
     if (ifShared === undefined && !ifUsed) return modifications.mayAffect(own, cause) ? [] : [error];
     const earlier = modifications.listEarlier(own);
     if (ifShared === undefined) return earlier.some((one) => usesObject(one, own.footprint)) ? [error] : [];
@@ -152,6 +154,11 @@ class Modifications {
 
   constructor(all: readonly Modification[]) {
     for (const modification of all) this.add(modification);
+  }
+
+  /** The number of hosts that are modified. All resources without a known host count as one. */
+  get hostCount(): number {
+    return this.#byHost.size;
   }
 
   add(modification: Modification): void {

@@ -77,6 +77,8 @@ export interface GitCheckoutStatus {
   /** The hash of the differences from the commit, for each tracked name that a later step edits. */
   readonly hashes: ReadonlyMap<string, string>;
   readonly statuses?: EditStatuses;
+  /** Set if a checkout was interrupted. The next one then overwrites the modified files. See `switch-tree.sh`. */
+  readonly isInterrupted?: true;
   /** The submodules that are missing, modified, or at a different commit. */
   readonly staleSubmodules: readonly string[];
 }
@@ -120,6 +122,7 @@ ${gitTrustChecks}
 c3x_require_trusted_checkout . || exit
 git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
 printf '# url %s\n' "$(git config remote.origin.url)"
+[ ! -e .git/conn3x-switching ] || echo '# interrupted'
 [ ! -f .gitmodules ] || git submodule status --recursive`;
 
 /** Returns the end of the status script, which reads the names that later steps edit. */
@@ -209,6 +212,7 @@ function parseCheckout(printed: readonly string[]): GitCheckoutStatus | undefine
     branch: all(/^# branch\.head (?!\(detached\))(.*)/)[0] ?? null,
     editedFiles: all(/^(?:1 .. N(?:\S+ ){6}|u (?:\S+ ){9})(.*)/),
     hashes: new Map(all(/^# edit (.*)/).map((text) => [text.replace(/^\S* ?/, ""), text.split(" ", 1)[0]!])),
+    ...(printed.includes("# interrupted") && { isInterrupted: true }),
     staleSubmodules: [...new Set(all(/^(?:1 .. S(?:\S+ ){6}|-[0-9a-f]+ )(.*)/))],
   };
 }

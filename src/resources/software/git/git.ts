@@ -215,10 +215,10 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
 
 /**
  * Warns about locally edited files. This is not an error, because an edit on one host must not block the plan for all
- * other hosts.
+ * other hosts. The core turns it into an error if the plan changes no other host.
  */
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
-  const files = checkout === undefined ? [] : listEditedFiles(checkout, undefined);
+  const files = checkout === undefined || checkout.isInterrupted ? [] : listEditedFiles(checkout, undefined);
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
   const detail = `These files in ${planned.path} were edited on the host: ${truncateDriftList(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
   return [

@@ -87,7 +87,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "How to handle local commits and local edits to tracked files. With `refuse` (the default), these changes are reported as drift, and the step fails instead of overwriting them. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
+      "How to handle local commits and local edits to tracked files. With `refuse` (the default), these changes are reported as drift, and the step fails instead of overwriting them. If files were edited and no other host would change, the plan already fails. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
   }),
   signed_by: stringList({
     optional: true,
