@@ -54,13 +54,21 @@ function parseLaterEdit(text: string): readonly LaterEdit[] {
 export const isSameEdit = (a: LaterEdit, b: LaterEdit | undefined): boolean =>
   a.type === b?.type && a.path === b.path && isDeepStrictEqual(a.settings, b.settings);
 
+/** Returns the edits of each file in order. Repeating an edit has no effect, so only its first occurrence counts. */
+function groupDistinctEdits(list: Plain | undefined): ReadonlyMap<string, readonly LaterEdit[]> {
+  const distinct = parseLaterEdits(list).filter(
+    (edit, i, all) => all.findIndex((other) => isSameEdit(edit, other)) === i,
+  );
+  return groupBy(distinct, ({ path }) => path);
+}
+
 /**
  * Returns the paths of the files that must be delivered again, because one of their edits was changed, removed or moved.
  * An edit that is added after the existing ones is applied to the file as it is.
  */
 export function findOutdatedFiles(before: Plain | undefined, after: Plain | undefined): readonly string[] {
-  const planned = groupBy(parseLaterEdits(after), ({ path }) => path);
-  return [...groupBy(parseLaterEdits(before), ({ path }) => path)].flatMap(([path, edits]) =>
+  const planned = groupDistinctEdits(after);
+  return [...groupDistinctEdits(before)].flatMap(([path, edits]) =>
     edits.every((edit, i) => isSameEdit(edit, planned.get(path)?.[i])) ? [] : [path],
   );
 }
