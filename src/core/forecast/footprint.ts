@@ -43,8 +43,17 @@ const accountSources = [
   ...["/etc/userdb", "/run/userdb", "/usr/lib/userdb"],
 ];
 
-/** Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed. */
-export function getFootprint(type: string, object: Value, realNames: RealNames | undefined): Footprint {
+/**
+ * Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed.
+ *
+ * @param isRemoval whether the object is being removed. Emptying a directory does not affect the source of its files.
+ */
+export function getFootprint(
+  type: string,
+  object: Value,
+  realNames: RealNames | undefined,
+  isRemoval = false,
+): Footprint {
   const kind = kinds.get(type);
   const fields = getFields(object);
   const endpoint = kind && getEndpoint(fields?.get("ssh"));
@@ -70,7 +79,7 @@ export function getFootprint(type: string, object: Value, realNames: RealNames |
   const accounts = kind.reach === "accounts" ? [String(fields!.get("id")!.data)] : [];
   const paths = [
     ...claims.map(({ path }) => path),
-    ...mentioned,
+    ...(isRemoval && claims.some(({ fills }) => fills) ? [] : mentioned),
     ...Object.values(realNames ?? {}),
     ...accounts.flatMap((name) => [`/home/${name}`, ...accountFiles]),
   ];

@@ -140,7 +140,7 @@ function mayBeIdle(change: SequencedChange): boolean {
 const toModification = (change: SequencedChange, isRemoval: boolean): Modification => ({
   change,
   isRemoval,
-  footprint: getFootprint(change.type, isRemoval ? change.before : change.after, change.realNames),
+  footprint: getFootprint(change.type, isRemoval ? change.before : change.after, change.realNames, isRemoval),
 });
 
 /** The modifications of a plan, indexed by host and by resource. */
