@@ -6,6 +6,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { type Claim, type ClaimKey, serializeClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
@@ -107,6 +108,14 @@ const isCreatedByRecursiveClaim = (scope: ProvenanceScope, object: PlainObject):
   listOwnedClaims(scope, object).some(
     ({ key, value, identifies }) =>
       identifies && getCreatedKeys(scope).has(getRecursiveKey(key.slice(0, -1), value)),
+  );
+
+/** Checks whether the file or directory of a delivering step exists because one of its later edits created it. */
+const isCreatedByLaterEdit = (scope: ProvenanceScope, { path: root, later_edits }: PlainObject): boolean =>
+  parseLaterEdits(later_edits).some(
+    ({ path }) =>
+      getCreatedKeys(scope).has(`file ${path}`) &&
+      (path === removeExtraSlashes(String(root)) || isCreatedDirectory(scope, String(root))),
   );
 
 /** Records which objects Conn3x created for an instance, so that other instances in this run can inherit them. */
@@ -211,6 +220,7 @@ export function inheritProvenance(
     scope.kind.type === "conn3x_directory" && isCreatedDirectory(scope, String(desired.path));
   return {
     ...data,
+    ...(isCreatedByLaterEdit(scope, desired) && { existedBefore: false }),
     ...(isCreatedByRecursiveClaim(scope, desired) && { existedBefore: false }),
     ...((isCreatedParent || keys.object.some((key) => created.has(key))) && { existedBefore: false }),
     ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
