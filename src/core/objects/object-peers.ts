@@ -52,6 +52,10 @@ export function findPeer(context: ProviderContext, kind: Kind, planned: Value): 
   return key === undefined ? undefined : context.peers.get(key);
 }
 
+/** Checks whether an object lacks a value without which the plan cannot compare it with the host. */
+export const lacksInheritedValue = (schema: ResourceSchema, planned: Value): boolean =>
+  listInheritable(schema).some(({ name }) => isUnknown(getFields(planned)!.get(name)!));
+
 /** Completes a planned object with the attributes that it inherits from an instance that has not drifted. */
 export function inheritComputedValues(context: ProviderContext, kind: Kind, planned: Value): Value {
   const peer = findPeer(context, kind, planned);

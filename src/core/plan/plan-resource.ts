@@ -29,7 +29,7 @@ import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
-import { inheritComputedValues } from "../objects/object-peers.ts";
+import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -83,6 +83,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
     const besides = [
       ...(removalResult?.removalNotes ?? []),
       ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
+      ...(checkResult.found === "different" && lacksInheritedValue(kind.schema, planned)
+        ? ["may already be up to date, which only the apply can determine"]
+        : []),
     ];
     // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
     // it from the diff.

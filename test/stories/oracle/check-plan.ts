@@ -34,6 +34,11 @@ function checkDetails(difference: Difference, causes: readonly PlannedChange[], 
   if (omitted.length > 0) throw new Violation("G3 the plan omits a removed line", kinds, omitted);
 }
 
+/** Returns whether the plan states that it cannot compare an adopted object, as for a download without a checksum. */
+const statesUncertainty = ({ conn3x }: PlannedChange): boolean =>
+  conn3x.effect === "taken_over" &&
+  conn3x.besides?.includes("may already be up to date, which only the apply can determine") === true;
+
 const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
 
 /** Returns whether one change removes the contents of a directory, and the other one creates a file there again. */
@@ -63,6 +68,7 @@ export function checkPlanIsComplete(
   const idle = changes.filter(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
+      !statesUncertainty(change) &&
       // The files that a removal keeps may be all that is left of its object.
       !(change.conn3x.effect === "removed" && listKeptPaths(change).length > 0) &&
       !differences.some((difference) => covers(change, difference)) &&
