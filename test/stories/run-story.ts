@@ -37,6 +37,11 @@ const failingStep: Step = { name: "failing", kind: "command", settings: { run: "
 /** A script that waits for up to five seconds until the processes of a killed run have ended on the host. */
 const awaitLogout = "for i in $(seq 100); do pgrep -u deploy >/dev/null || break; sleep 0.05; done";
 
+/** A script that waits for the commands that a killed run started with sudo. They run to their end, even without a login. */
+const awaitCommands = `for i in $(seq 300); do
+  grep -qsaz '^SUDO_USER=deploy$' /proc/[0-9]*/environ || break; sleep 0.05
+done`;
+
 /** Matches the warnings that announce a rollback, or state that the plan cannot rule one out. */
 const lockoutWarning =
   /^Warning: (Change removes access|Invalid system configuration|Host has an unconfirmed change)/m;
@@ -145,7 +150,7 @@ class StoryRun {
       const before = await inspector.changes();
       const hasChanged = async () => !isDeepStrictEqual(await inspector.changes(), before);
       await this.product.runAndKill(["apply", "saved.plan"], hasChanged);
-      await host.exec(awaitLogout);
+      await host.exec(`${awaitLogout}\n${awaitCommands}`);
       if (lockoutWarning.test(this.output)) await this.awaitRollback(plan);
     } else await this.run("apply", "saved.plan");
     await this.observe();
