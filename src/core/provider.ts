@@ -53,6 +53,8 @@ export interface ReadRequest {
    * not send this information.
    */
   readonly sensitivePaths?: readonly Path[];
+  /** Whether the instance is about to be destroyed, so that a missing object is not created again. Defaults to false. */
+  readonly isEnding?: boolean;
 }
 
 export interface ReadResponse {

@@ -234,7 +234,8 @@ async function buildReadResponse(
     found.state === "absent" ||
     !belongsToInstance(kind, found.facts, object, data.existedBefore === false)
   ) {
-    if (isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
+    const needsCleanup = request.isEnding && found.state === "present" && kind.hasRemains?.(found.facts);
+    if (needsCleanup || isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
   // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its

@@ -181,7 +181,8 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   { read, delivery, import: importHooks }: StepDefinition<S, F, Q, A>,
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
-  const { query, followUp, exists, isPresent, values, exactNames, fingerprint, isUnconfirmed } = read;
+  const { query, followUp, exists, isPresent, hasRemains, values, exactNames, fingerprint, isUnconfirmed } =
+    read;
   const readRequest = (facts: F, object: PlainObject) => ({
     settings: requests.stored(object),
     isSet: requests.isSet(object),
@@ -208,6 +209,7 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         delivery.getDesiredHash({ ...request, ...requests.object(request.settings) }),
     },
     isPresent: isPresent && ((facts) => isPresent({ facts })),
+    hasRemains: hasRemains && ((facts) => hasRemains({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
     refreshWarnings: read.warnings && ((facts, object) => read.warnings!(readRequest(facts, object)) ?? []),
     differences: read.differences && differenceHooks(read.differences, requests),

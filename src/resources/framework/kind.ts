@@ -213,6 +213,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
    * {@link exists}.
    */
   readonly isPresent?: (facts: F) => boolean;
+  /** See `ReadHooks.hasRemains`. */
+  readonly hasRemains?: (facts: F) => boolean;
   /**
    * Whether destroying the resource leaves the object on the host unless the user sets `on_remove = "delete"`. Defaults
    * to false.

@@ -210,6 +210,11 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
    */
   readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /**
+   * Returns whether a missing object has left records on the host. If its step is removed, `delete` is then called
+   * although the object does not exist. Default: false.
+   */
+  readonly hasRemains?: (request: { readonly facts: NoInfer<F> }) => boolean;
+  /**
    * Converts the facts into refreshed setting values. If the host's value is equivalent to the configured one, return
    * the configured form. Otherwise every refresh reports spurious drift.
    */

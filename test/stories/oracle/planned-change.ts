@@ -44,10 +44,11 @@ const tree = "<path>(/.*)?";
  */
 const footprints: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    ["absent", "archive", "directory", "git", "python_environment", "tree"].map((kind) => [kind, tree]),
+    ["absent", "directory", "git", "python_environment", "tree"].map((kind) => [kind, tree]),
   ),
   alternatives: "<link>|/(etc|var/lib/dpkg)/alternatives/<name>",
   apparmor_profile: "/etc/apparmor\\.d/((disable|force-complain)/)?<name>",
+  archive: `${tree}|/var/lib/conn3x/archives/.*`,
   authorized_key: `${sshDirectory}(/authorized_keys)?`,
   certificate: "<path>|<key_path>",
   command: "<creates>",

@@ -222,7 +222,7 @@ function storedMarks(sensitive: readonly ValuePathWithMarks[], text: string): re
 }
 
 async function readInstance(
-  { provider, events }: RefreshOptions,
+  { provider, events, loaded, ends }: RefreshOptions,
   unread: RefreshedInstance,
   problems: DiagnosticCollector,
 ): Promise<RefreshedInstance | undefined> {
@@ -235,6 +235,7 @@ async function readInstance(
     private: unread.private,
     ...(login === undefined ? {} : { login }),
     sensitivePaths: unread.marks.map(({ path }) => path),
+    ...((ends || !loaded.resources.has(unread.resource)) && { isEnding: true }),
   });
   const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });

@@ -31,6 +31,7 @@ import {
   type Operation,
   type Problems,
   pathLock,
+  quickScript,
   reportReadFailure,
   requireOwnerAndGroup,
   splitNonEmptyLines,
@@ -40,7 +41,13 @@ import {
 import { fetchAdvice, parseDigest } from "../download/fetch.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { archiveDelivery } from "./delivery.ts";
-import { installArchive, listModifiedFiles, uninstallArchive, uploadPath } from "./install.ts";
+import {
+  installArchive,
+  listModifiedFiles,
+  removeManifest,
+  uninstallArchive,
+  uploadPath,
+} from "./install.ts";
 import { listArchiveFiles } from "./list-files.ts";
 import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
 import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings } from "./schema.ts";
@@ -97,6 +104,7 @@ export const archiveKind = defineStep({
       }),
     },
     exists: ({ facts }) => facts.fingerprint !== undefined,
+    hasRemains: ({ facts }) => facts.hasStaleManifest === true,
     values: ({ facts }) => ({
       fingerprint: facts.fingerprint ?? null,
       differing: truncateDriftList(facts.differing),
@@ -256,8 +264,10 @@ function deleteArchive({
   facts,
   keepsDirectory,
 }: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
-  if (facts.fingerprint === undefined) return [];
   const { manifest } = facts;
+  if (facts.hasStaleManifest)
+    return [quickScript(`remove the manifest of ${path}`, removeManifest(manifest))];
+  if (facts.fingerprint === undefined) return [];
   return [
     {
       do: "script",

@@ -12,6 +12,7 @@ c3x_archive() {
   c3x_section manifest "$m"
   if cd -P -- "$2" 2>/dev/null; then root=$PWD; c3x_section real "$PWD${4:+:$4}"; cd /; fi
   [ -f "$m" ] || c3x_report_location "$2"
+  [ ! -f "$m" ] || [ -e "$2" ] || c3x_section stale
   [ -f "$m" ] && [ -d "$2" ] || return
   [ -f "$m.done" ] && read -r fingerprint <"$m.done" || fingerprint=incomplete
   c3x_section fingerprint "$fingerprint"

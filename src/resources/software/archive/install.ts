@@ -208,6 +208,11 @@ c3x_select 0 | c3x_remove_listed || exit
 
 const removeCreatedDestination = script`if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi`;
 
+/** Returns a script that removes a manifest, and its directories if they are then empty. */
+export const removeManifest = (manifest: string): Script => script`manifest=${manifest}
+rm -f -- "$manifest" "$manifest".* || exit
+rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;
+
 /**
  * Returns a script that removes the files that the archive added. It also removes the destination directory if the step
  * created it and it is now empty.
@@ -236,5 +241,4 @@ c3x_clean
 export c3x_edited=${`\n${edited.join("\n")}\n`}
 ${keepsModified ? removeUnmodified : raw('c3x_remove_listed <"$manifest" || exit')}
 ${keepsDirectory ? raw("") : removeCreatedDestination}
-rm -f -- "$manifest" "$manifest".* || exit
-rmdir -- "\${manifest%/*}" "\${manifest%/*/*}" 2>/dev/null || :`;
+${removeManifest(manifest)}`;

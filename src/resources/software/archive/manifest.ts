@@ -41,6 +41,8 @@ export interface ArchiveFacts {
    * extracted.
    */
   readonly fingerprint: string | undefined;
+  /** Set if the manifest exists although the destination was deleted. */
+  readonly hasStaleManifest?: true;
   /** The absolute paths of the files that have changed or were removed since the extraction. */
   readonly differing: readonly string[];
   /** The added files whose content was modified. They are only read for the plan of a removal. */
@@ -140,6 +142,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
       const facts = {
         manifest: record.get("manifest")!,
         fingerprint: record.get("fingerprint"),
+        ...(record.has("stale") && { hasStaleManifest: true as const }),
         realId: record.get("real"),
         differing: [...splitNonEmptyLines(record.get("newer")), ...[...changes.keys()].sort()],
         ...(editedNames.length > 0 && parseEditable(record, suffix, changes)),
