@@ -62,3 +62,27 @@ test.each([
     );
   },
 );
+
+const checkout = { path: "/srv/app", url: "/srv/origin" };
+
+/** Checks whether the plan reports a deferred error of a checkout that follows the given change. */
+function rejectsCheckoutAfter(earlier: SequencedChange, code: string): boolean {
+  const step: SequencedChange = {
+    ...planChange("create", "git", checkout),
+    deferredErrors: [{ error: errorDiagnostic(code, "", ""), cause: { type: "paths" } }],
+  };
+  return confirmForecasts([earlier, step]).failing.has(step);
+}
+
+test("reports an occupied directory although another checkout of the same repository is removed", () => {
+  const removal = planChange("delete", "git", { ...checkout, path: "/srv/old" });
+  expect(rejectsCheckoutAfter(removal, "path-type-conflict")).toBe(true);
+});
+
+test.for([
+  ["10.0.0.1", true],
+  ["10.0.0.2", false],
+] as const)("reports local edits as an error only if no other host changes: %s", ([address, isRejected]) => {
+  const other = planChange("create", "file", { path: "/etc/motd", ssh: { address } });
+  expect(rejectsCheckoutAfter(other, "git-local-changes")).toBe(isRejected);
+});
