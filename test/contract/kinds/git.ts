@@ -30,7 +30,6 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "resolving a tag to its commit requires a fetch",
   labLife: [
     {
       settings: code,
