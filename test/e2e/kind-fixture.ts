@@ -33,6 +33,7 @@ export function createKindFixtureOn<Reserved extends TestHosts>(lab: Reserved) {
   const ssh = (more: PlainObject = {}): PlainObject => ({
     address: host().address,
     ...(host().port !== 22 && { port: host().port }),
+    ...(host().connectTimeout && { connect_timeout: host().connectTimeout }),
     user: "deploy",
     private_key_file: lab.lab.keyFile,
     host_key: host().hostKey,

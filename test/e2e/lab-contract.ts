@@ -29,6 +29,7 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
       ssh: {
         address: host!.address,
         port: host!.port,
+        ...(host!.connectTimeout && { connect_timeout: host!.connectTimeout }),
         user: "deploy",
         private_key_file: lab.lab.keyFile,
         host_key: host!.hostKey,

@@ -28,7 +28,8 @@ export function fullSuite(
       test("is imported without being replaced, and kept when it is removed", { tags }, () =>
         checkImport(subject()),
       );
-    test("completes or undoes a run that was killed after any write", { tags, timeout: 300_000 }, () =>
+    // This test repeats the life cycle once per write, which takes many minutes on the emulated virtual machine.
+    test("completes or undoes a run that was killed after any write", { tags, timeout: 1_200_000 }, () =>
       checkKills(subject()),
     );
   };

@@ -1,5 +1,5 @@
 /** @module The circuit for the interruption tests, and helpers that inspect its results without using Conn3x. */
-import type { LabHost } from "../../support/lab/host.ts";
+import type { LabHost, TestHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 
 const notes = ["one", "two", "three", "four"];
@@ -8,13 +8,14 @@ const notes = ["one", "two", "three", "four"];
 export const managedPaths = "/srv/interrupted";
 
 /** A lab host, or a relay in front of one. */
-type Target = Pick<LabHost, "name" | "address" | "hostKey"> & { readonly port: number };
+type Target = Pick<TestHost, "name" | "address" | "port" | "hostKey" | "connectTimeout">;
 
 /** Renders the `hosts` argument and the `ssh` block that connect a circuit to lab hosts. */
 export function renderHostBlocks(lab: Pick<Lab, "keyFile">, hosts: readonly Target[]): string {
-  const entries = hosts.map(({ name, address, port, hostKey }) => {
+  const entries = hosts.map(({ name, address, port, hostKey, connectTimeout }) => {
     const location = `address = "${address}"${port === 22 ? "" : `, port = ${port}`}`;
-    return `    ${name} = { ${location}, host_key = "${hostKey}" }\n`;
+    const timeout = connectTimeout === undefined ? "" : `, connect_timeout = ${connectTimeout}`;
+    return `    ${name} = { ${location}${timeout}, host_key = "${hostKey}" }\n`;
   });
   return `  hosts = {
 ${entries.join("")}  }

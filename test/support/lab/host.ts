@@ -84,6 +84,8 @@ function shellCommand(profile: ProfileName): readonly string[] {
 export interface TestHost
   extends Pick<LabHost, "name" | "address" | "hostKey" | "exec" | "must" | "bootId" | "reboot"> {
   readonly port: number;
+  /** The `connect_timeout` in seconds, for a host on which a login can take longer than the default allows. */
+  readonly connectTimeout?: number;
 }
 
 /** The hosts of a test file and their login key. Fixtures that accept it also work on the virtual machine. */

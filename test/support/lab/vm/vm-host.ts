@@ -68,6 +68,8 @@ export function vmHost({ directory, disk, port }: VmRecord): VmHost {
     name: vmName,
     address: "127.0.0.1",
     port,
+    // A login under software emulation takes more than ten seconds if the machine that runs QEMU is busy.
+    connectTimeout: 120,
     hostKey,
     keyFile,
     sshArguments,
