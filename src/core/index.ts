@@ -42,6 +42,7 @@ export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
 // Detection of changes that do nothing or cannot succeed.
+export { withBlockedRemoval } from "./forecast/blocked-removals.ts";
 export { diffEditsInSequence } from "./forecast/edit-sequence.ts";
 export { confirmForecasts } from "./forecast/planned-sequence.ts";
 

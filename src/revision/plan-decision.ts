@@ -157,6 +157,8 @@ export interface Decision {
   readonly needsNoOperationIfShared?: true;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
+  /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
+  readonly removalObstacles?: readonly string[];
   /**
    * Set if the whole change does nothing on the host, even after the earlier changes of the plan (rule P6). For a
    * handler, it means that the handler does not run. Only an engine sets it.

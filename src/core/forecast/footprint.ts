@@ -96,7 +96,7 @@ export function getFootprint(
  * Checks whether one path may be the other one or lie below it. It is enough that the other path's last component
  * occurs in it, because a symbolic link or a bind mount can give a directory a second name.
  */
-const mayContain = (outer: string, inner: string): boolean =>
+export const mayContain = (outer: string, inner: string): boolean =>
   outer === "/" || `${inner}/`.includes(`${outer.slice(outer.lastIndexOf("/"))}/`);
 
 const mayOverlap = (first: readonly string[], second: readonly string[]): boolean =>

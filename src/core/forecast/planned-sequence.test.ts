@@ -45,6 +45,20 @@ test.each([
 );
 
 test.each([
+  [["/srv/app/sub", "/srv/app/mine"], true],
+  [["/srv/app/sub"], false],
+  [[], false],
+])("keeps a directory only if it has an entry that no removal deletes: %j", (removalObstacles, isKept) => {
+  const planned = planChange("delete", "directory", { path: "/srv/app" });
+  const directory = { ...planned, decision: { ...planned.decision, removalObstacles } };
+  const { blocked, idle } = confirmForecasts([
+    directory,
+    planChange("delete", "file", { path: "/srv/app/sub/a" }),
+  ]);
+  expect([blocked.has(directory), idle.has(directory)]).toEqual([isKept, isKept]);
+});
+
+test.each([
   ["directory", { path: "/srv", owner: "app" }, true],
   ["directory", { path: "/srv/app", mode: "0775" }, true],
   ["permissions", { path: "/srv/app/tool", mode: "o+w" }, true],

@@ -11,6 +11,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
+import { findBlockedRemovals } from "./blocked-removals.ts";
 import { type Footprint, getFootprint, mayAffect, usesObject } from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
@@ -32,11 +33,13 @@ export interface ConfirmedForecasts<C> {
   readonly idle: ReadonlySet<C>;
   /** The changes that are certain to fail, with their errors. */
   readonly failing: ReadonlyMap<C, readonly Diagnostic[]>;
+  /** The changes that cannot remove their old directory, because it is not empty. */
+  readonly blocked: ReadonlySet<C>;
 }
 
 /** The half of a change that modifies a host: either the removal of the old object or the apply of the new one. */
-interface Modification {
-  readonly change: SequencedChange;
+interface Modification<C = SequencedChange> {
+  readonly change: C;
   readonly isRemoval: boolean;
   readonly footprint: Footprint;
 }
@@ -48,10 +51,17 @@ interface Modification {
  */
 export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
   const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
-  if (!changes.some((change) => mayBeIdle(change) || change.deferredErrors || change.removalErrors))
-    return { idle, failing };
+  const isOpen = (change: C) =>
+    (!deletesObject(change) && mayApplyNothing(change)) ||
+    change.deferredErrors ||
+    change.removalErrors ||
+    change.decision.removalObstacles?.length;
+  if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
+  const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
+  const blocked = findBlockedRemovals(removals);
+  const mayBeIdle = (change: C) => (!deletesObject(change) || blocked.has(change)) && mayApplyNothing(change);
   const modifications = new Modifications([
-    ...changes.filter(deletesObject).map((change) => toModification(change, true)),
+    ...removals.filter(({ change }) => !blocked.has(change)),
     ...changes
       .filter((change) => appliesObject(change) && !mayBeIdle(change))
       .map((change) => toModification(change, false)),
@@ -68,7 +78,7 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     ];
     if (errors.length > 0) failing.set(change, errors);
   }
-  return { idle, failing };
+  return { idle, failing, blocked };
 }
 
 function confirmApplyErrors(change: SequencedChange, modifications: Modifications): readonly Diagnostic[] {
@@ -130,14 +140,15 @@ const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
   "requested",
 ]);
 
-function mayBeIdle(change: SequencedChange): boolean {
+/** Checks whether a step performs no operation on the host as it is now, apart from removing its old object. */
+function mayApplyNothing(change: SequencedChange): boolean {
   const { action, reasons, needsNoOperation } = change.decision;
-  if (action === "none" || kinds.get(change.type)?.role !== "step" || deletesObject(change)) return false;
+  if (action === "none" || kinds.get(change.type)?.role !== "step") return false;
   if (reasons.some(({ kind }) => overridingReasons.has(kind))) return false;
   return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
 }
 
-const toModification = (change: SequencedChange, isRemoval: boolean): Modification => ({
+const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean): Modification<C> => ({
   change,
   isRemoval,
   footprint: getFootprint(change.type, isRemoval ? change.before : change.after, change.realNames, isRemoval),

@@ -105,6 +105,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(checkResult.needsNoOperation && { needsNoOperation: true }),
         ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
         ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
+        ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...(isUndone ? {} : getKeepDecision(kind, request, data, decision)),
       },

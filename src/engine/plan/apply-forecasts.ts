@@ -1,5 +1,10 @@
 /** @module Marks the planned changes that do nothing on their host, and reports those that cannot succeed (rule P6). */
-import { confirmForecasts, keepObject, type ObjectRetentionReason } from "../../core/index.ts";
+import {
+  confirmForecasts,
+  keepObject,
+  type ObjectRetentionReason,
+  withBlockedRemoval,
+} from "../../core/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { unpack } from "../../values/packed-value.ts";
@@ -25,7 +30,9 @@ export function applyForecasts(
   problems: DiagnosticCollector,
 ): (instance: PlannedInstance) => PlannedInstance {
   const changing = instances.filter(({ decision }) => decision.action !== "none");
-  const { idle, failing } = confirmForecasts(changing.map((instance) => toSequencedChange(instance, shared)));
+  const { idle, failing, blocked } = confirmForecasts(
+    changing.map((instance) => toSequencedChange(instance, shared)),
+  );
   for (const [{ instance }, errors] of failing) {
     const { subject, loaded, config, marks } = instance;
     for (const error of withoutSecrets(errors, unpack(config), marks))
@@ -34,11 +41,12 @@ export function applyForecasts(
   const steps = [...idle].map(({ instance }) => instance);
   const marked = new Set([...steps, ...findIdleHandlers(changing, steps)]);
   const pending = new Set(findPendingHandlers(changing, steps, getSuccessor));
+  const staying = new Set([...blocked].map(({ instance }) => instance));
   return (instance) => {
     if (pending.has(instance)) return { ...instance, hasPendingNotification: true };
-    return marked.has(instance)
-      ? { ...instance, decision: { ...instance.decision, isIdle: true } }
-      : instance;
+    const decision = staying.has(instance) ? withBlockedRemoval(instance.decision) : instance.decision;
+    if (marked.has(instance)) return { ...instance, decision: { ...decision, isIdle: true } };
+    return staying.has(instance) ? { ...instance, decision } : instance;
   };
 }
 

@@ -16,6 +16,8 @@ export interface SideEffects {
   readonly textWithoutContents?: readonly string[];
   /** The names of the objects that the change is allowed to remove. */
   readonly removes: readonly string[];
+  /** For a removal that only deletes an empty directory, some of the paths that the directory contains now. */
+  readonly obstacles?: readonly string[];
 }
 
 /**

@@ -2,7 +2,7 @@
  * @module Marks the changes in an external engine's plan that do nothing on their host, and finds those that cannot
  * succeed (rule P6). Handlers are not marked, because OpenTofu and Terraform run every planned handler.
  */
-import { confirmForecasts } from "../../../core/index.ts";
+import { confirmForecasts, withBlockedRemoval } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -37,10 +37,14 @@ export function applyExternalForecasts(
         removalErrors: log.removalErrors(type, before),
       };
     });
-  const { idle, failing } = confirmForecasts(sequence);
+  const { idle, failing, blocked } = confirmForecasts(sequence);
   const marked = new Set([...idle].map(({ change }) => change));
-  const mark = (change: PlannedChange): PlannedChange =>
-    marked.has(change) ? { ...change, decision: { ...change.decision, isIdle: true } } : change;
+  const staying = new Set([...blocked].map(({ change }) => change));
+  const mark = (change: PlannedChange): PlannedChange => {
+    const decision = staying.has(change) ? withBlockedRemoval(change.decision) : change.decision;
+    if (marked.has(change)) return { ...change, decision: { ...decision, isIdle: true } };
+    return staying.has(change) ? { ...change, decision } : change;
+  };
   return {
     plan: { ...plan, changes: plan.changes.map(mark) },
     errors: [...failing].flatMap(([{ change, loaded, after, marks }, errors]) =>

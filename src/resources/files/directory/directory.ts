@@ -46,6 +46,7 @@ import {
   raw,
   refuseUnreadablePath,
   refuseUntrustedEntry,
+  removeExtraSlashes,
   removeWithContents,
   reportKept,
   requireOwnerAndGroup,
@@ -134,7 +135,7 @@ export const directoryKind = defineStep({
     modify: planContents,
     check: ({ planned, facts }) => (facts === null ? [] : checkPlan(planned, facts)),
     needs: ({ planned }) => requireOwnerAndGroup(planned),
-    sideEffects: ({ planned, facts }) => listDeletedContents(planned, facts),
+    sideEffects: ({ planned, facts }) => listRemovalEffects(planned, facts),
   },
   apply: applyDirectory,
   delete: removeDirectory,
@@ -205,8 +206,18 @@ function checkPlan(planned: PlannedDirectory, facts: DirectoryFacts): Problems {
   ];
 }
 
-function listDeletedContents({ goes }: PlannedDirectory, facts: DirectoryFacts): SideEffects | undefined {
-  if (goes !== true || facts.kind === "dangling" || facts.extra === undefined) return undefined;
+/** Returns the entries that a removal deletes, or else the entries that prevent it. */
+function listRemovalEffects(
+  { path, goes }: PlannedDirectory,
+  facts: DirectoryFacts,
+): SideEffects | undefined {
+  if (goes === undefined || facts.kind === "dangling" || facts.extra === undefined) return undefined;
+  if (!goes)
+    return {
+      text: [],
+      removes: [],
+      obstacles: facts.extra.map((name) => `${removeExtraSlashes(path)}/${name}`),
+    };
   return { text: facts.extra.map((name) => `removes ${quoteIfNeeded(name)}`), removes: [] };
 }
 

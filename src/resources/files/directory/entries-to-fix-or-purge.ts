@@ -29,7 +29,7 @@ import {
   Unknown,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { findAllEntries, findExtraEntries } from "./purge.ts";
+import { findAllEntries, findExtraEntries, findFirstEntries } from "./purge.ts";
 import { findDifferingEntries, recursiveSettings } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
@@ -44,7 +44,7 @@ export interface DriftedDirectoryEntries {
   readonly privileged?: readonly string[];
   /**
    * The unmanaged files that `purge` will delete. When the directory is destroyed together with its contents, this
-   * lists everything in it.
+   * lists everything in it. For any other removal, it lists some of the direct entries.
    */
   readonly extra?: readonly string[];
 }
@@ -73,7 +73,7 @@ export function settingsForRemoval({
  * names that share a UID. Returns undefined if no query is needed.
  */
 export function buildContentsProbe(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
-  if (settings.goes !== undefined) return settings.goes ? buildListAllProbe(settings.path) : undefined;
+  if (settings.goes !== undefined) return buildRemovalProbe(settings.path, settings.goes);
   const isUnknown = settings.managed instanceof Unknown || settings.keep instanceof Unknown;
   const recurse = settings.recurse === true && !isUnknown && isRecursionKnown(settings);
   const purge = settings.purge === true && !isUnknown;
@@ -92,9 +92,9 @@ export function buildContentsProbe(facts: PathFacts, settings: PlannedDirectory)
   };
 }
 
-const buildListAllProbe = (path: string): Probe => ({
-  type: "slow",
-  script: script`printf '\n\n-\nextra\n' && ${findAllEntries(path)}`,
+const buildRemovalProbe = (path: string, deletesContents: boolean): Probe => ({
+  type: deletesContents ? "slow" : "script",
+  script: script`printf '\n\n-\nextra\n' && ${deletesContents ? findAllEntries(path) : findFirstEntries(path)}`,
 });
 
 function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {

@@ -13,6 +13,7 @@ import {
   refuseMovedSubdirectories,
   type Script,
   script,
+  temporaryNamePattern,
 } from "../../framework/index.ts";
 import { buildSearchScript, type DirectorySearchSettings } from "./find-filters.ts";
 
@@ -31,6 +32,25 @@ export const findExtraEntries = (settings: DirectorySearchSettings): Script =>
 export const findAllEntries = (path: string): Script => script`(
 ${enterDirectory(path, false)}
 find . -mindepth 1 -xdev -print0
+)`;
+
+/** The number of entries that {@link findFirstEntries} lists. One entry that stays is enough to keep the directory. */
+const maxFirstEntries = 100;
+
+/**
+ * Returns a script that lists some of the direct entries of a directory, in the same format as {@link findAllEntries}.
+ * It skips the temporary files of Conn3x, which a removal deletes first.
+ */
+export const findFirstEntries = (path: string): Script => script`(
+${enterDirectory(path, false)}
+count=0
+for name in ./* ./.[!.]* ./..?*; do
+  case $name in ./${raw(temporaryNamePattern)}) continue ;; esac
+  [ -e "$name" ] || [ -L "$name" ] || continue
+  printf '%s\0' "$name"
+  count=$((count + 1))
+  [ "$count" -lt ${maxFirstEntries} ] || break
+done
 )`;
 
 /**
