@@ -51,9 +51,9 @@ import {
   isCreate,
   mayHaveConverged,
   readAfterApply,
-  readBeforeApply,
   type StepApplyContext,
 } from "./converge.ts";
+import { type InitialHostState, readInitialState } from "./initial-host-state.ts";
 import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
@@ -121,16 +121,6 @@ export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): bo
   );
 }
 
-/** The facts that were read from the host before a step's operations run. */
-interface InitialHostState {
-  readonly found: ReadResult<unknown>;
-  readonly machine: string | undefined;
-  /**
-   * Whether the host's address now points to a different machine, so that the resource must be created from scratch.
-   */
-  readonly recreate?: boolean;
-}
-
 /** Rolls back an abandoned change first. The plan may have seen its content, so the object need no longer exist. */
 async function withoutAbandonedChange(work: StepApplyContext): Promise<StepApplyContext> {
   return (await rollBackAbandoned(work)) ? { ...work, request: { ...work.request, adopts: false } } : work;
@@ -145,14 +135,14 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const guarded = hasLaterEdits(request.planned) ? declared : undefined;
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
-  const [found, machine] = await Promise.all([
-    readBeforeApply(work),
+  const [{ found, directories }, machine] = await Promise.all([
+    readInitialState(work),
     context.machines.getId(session),
     moved ? undefined : assertUnchangedSincePlan(context, kind, session, request),
   ]);
   const recreate = moved && needsRecreation(privateDataAfterApply(kind, request), machine, found);
   if (moved && !recreate) await assertUnchangedSincePlan(context, kind, session, request);
-  reportBegin(work, { found, machine, recreate });
+  reportBegin(work, { found, machine, recreate, directories });
   const localRequest = dropPriorIfMoved(request, recreate);
   // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.
   const local = { ...work, request: localRequest, isProtected: guarded !== undefined };
@@ -325,8 +315,10 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
     // Since the plan, an earlier step may have created the managed object or the file that contains it. The sections
     // and mappings that the step creates are never part of the plan.
     const planned = decodePrivate(schema, plannedPrivate);
-    const current = { ...planned, existedBefore, holderMade, ...(parents && { parents }) };
-    if (parents || planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
+    const directories = new Map([...(before.directories ?? []), ...(planned.directories ?? [])]);
+    const current = { ...planned, existedBefore, holderMade, directories, ...(parents && { parents }) };
+    const isOutdated = planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
+    if (isOutdated || parents || before.directories?.size)
       onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
     return;
   }

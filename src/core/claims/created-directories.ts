@@ -35,13 +35,13 @@ const getObjectKey = ({ kind }: ProvenanceScope, object: Value): string =>
   `${kind.type} ${knownSetting(object, "id")}`;
 
 /** Returns the configured and the resolved spelling of a path. Scripts report the resolved one. */
-function spell({ context, session }: ProvenanceScope, path: string): readonly string[] {
+export function spell({ context, session }: ProvenanceScope, path: string): readonly string[] {
   const real = canonicalId(path, context.names.of(getHostIdentity(session)));
   return (real === path ? [path] : [path, real]).map(removeExtraSlashes);
 }
 
 /** Returns the paths that an object uses. With `facts`, it includes those that only the host can resolve. */
-function listPaths(scope: ProvenanceScope, object: Value, facts?: unknown): readonly string[] {
+export function listPaths(scope: ProvenanceScope, object: Value, facts?: unknown): readonly string[] {
   const { schema, otherPaths } = scope.kind;
   if (knownSetting(object, "state") === "absent") return [];
   const occupied = listOccupiedPaths(schema, object).filter(

@@ -173,13 +173,10 @@ export function planInheritedDirectories(
 ): Uint8Array {
   if (kind.role === "action" || wasSkipped(getFields(planned))) return bytes;
   const scope = findScope(context, kind, getSshBlock(planned));
-  const directories = scope && inheritDirectories(scope, planned, facts, noPrivateData);
+  const data = decodePrivate(kind.schema, bytes);
+  const directories = scope && inheritDirectories(scope, planned, facts, data);
   if (!directories?.size) return bytes;
-  return encodePlanned(
-    kind.schema,
-    { ...decodePrivate(kind.schema, bytes), directories },
-    decodePlanned(bytes),
-  );
+  return encodePlanned(kind.schema, { ...data, directories }, decodePlanned(bytes));
 }
 
 /** Returns undefined if the host's address is unknown. */

@@ -6,7 +6,8 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { buildStepFailure, buildStepResponse, reportBegin } from "../apply/apply-step.ts";
-import { readBeforeApply, type StepApplyContext } from "../apply/converge.ts";
+import type { StepApplyContext } from "../apply/converge.ts";
+import { readInitialState } from "../apply/initial-host-state.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
@@ -34,18 +35,22 @@ async function applyLocked(steps: readonly StepApplyContext[], listener: StepBat
   const first = steps[0]!;
   const { context, session, kind } = first;
   const [read, machine] = await Promise.all([
-    settle(Promise.all(steps.map(readBeforeApply))),
+    settle(Promise.all(steps.map(readInitialState))),
     context.machines.getId(session),
   ]);
   if (read.status === "rejected") {
     if (await listener.begin(1)) listener.ended(0, await buildStepFailure(first, read.reason));
     return;
   }
-  const members = await decideMembers(steps, read.value);
+  const members = await decideMembers(
+    steps,
+    read.value.map(({ found }) => found),
+  );
   const changing = members.filter(({ operations }) => operations.length > 0).length;
   const merges = kind.batch!.merge !== undefined && changing > 0;
   if (members.length === 0 || (merges && changing === 1) || !(await listener.begin(members.length))) return;
-  for (const { work, found } of members) reportBegin(work, { found, machine });
+  for (const [i, { work, found }] of members.entries())
+    reportBegin(work, { found, machine, directories: read.value[i]!.directories });
   const carryOut = () =>
     reportOutcomes(members, (merges ? applyAsTransaction : applyAsPipeline)(members), machine, listener);
   if (changing === 0) return carryOut();

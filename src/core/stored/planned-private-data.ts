@@ -80,9 +80,9 @@ export function privateDataForCreate(
   const before = decodePrivate(schema, prior);
   // The object did not exist before the interrupted create, so if it exists now, Conn3x created it.
   const begun = creating === id && before.existedBefore === false;
-  const { holderMade = false, parents } = before;
+  const { holderMade = false, parents, directories } = before;
   const origin = begun
-    ? { existedBefore: false, holderMade, ...(parents && { parents }) }
+    ? { existedBefore: false, holderMade, ...(parents && { parents }), ...(directories && { directories }) }
     : { existedBefore };
   return encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id, begun, ...replaced });
 }
