@@ -54,6 +54,7 @@ interface Options {
   readonly kinds?: ReadonlyMap<string, Kind>;
   readonly oneByOne?: boolean;
   readonly onEvent?: (event: Event) => void;
+  readonly onWrite?: () => void;
   readonly signal?: AbortSignal;
 }
 
@@ -71,8 +72,10 @@ async function apply(steps: readonly string[], options: Options = {}) {
   const sessions = localSessions();
   /** The file names in each write request. */
   const writes: string[] = [];
-  const note = (files: readonly { readonly path: string }[]) =>
-    void writes.push(files.map(({ path }) => basename(path)).join(" "));
+  const note = (files: readonly { readonly path: string }[]) => {
+    options.onWrite?.();
+    writes.push(files.map(({ path }) => basename(path)).join(" "));
+  };
   const noting = new Map<Session, Session>();
   const session = (login: SshLoginSettings): Session => {
     const own = sessions.session(login);
@@ -273,6 +276,17 @@ test.each([
     { name: "c__s0", instances: [{ status: "tainted" }] },
     { name: "c__s1", instances: [{ status: "tainted" }] },
   ]);
+});
+
+test.each([false, true])("journals the missing parents before it writes a file (one by one: %s)", async (oneByOne) => {
+  const journals: string[] = [];
+  await apply([file("old/new/f"), file("g")], {
+    oneByOne,
+    before: "mkdir old",
+    onWrite: () => journals.push(readFileSync(journalPath(statePath()), "utf8")),
+  });
+  const records = [...journals[0]!.matchAll(/"private": ?"([^"]+)"/g)].map(([, data]) => JSON.parse(atob(data!)).directories);
+  expect(records.filter(Boolean)).toEqual([{ [join(directory, "a/old/new")]: "created" }]);
 });
 
 test("records all steps in the journal before writing the first file", async () => {
