@@ -9,7 +9,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { fillPath, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
+import { fillPath, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
@@ -127,7 +127,7 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
 /**
  * Encodes a path for the `managed` list, which protects it from other steps' `purge` and `recurse`. A directory with
  * `recurse` gets a trailing slash. If a step also owns the contents of its directory, a second entry covers those
- * contents.
+ * contents. For a link with a literal target, a second entry names that target.
  */
 function encodeManagedPath(
   step: StepDeclaration,
@@ -136,10 +136,18 @@ function encodeManagedPath(
   build: SyntaxNodeBuilder,
 ): readonly Expression[] {
   if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
+  const target = occupies((name) => readLiteralSetting(step, name))?.leadsTo;
+  if (target !== undefined) return [path, withSuffix(path, linkTargetSeparator + target, build)];
   const recurses =
     step.kind?.schema.attributes.managed !== undefined &&
     findPossiblyTrueArgument(step, "recurse") !== undefined;
   return [recurses ? withSuffix(path, "/", build) : path];
+}
+
+/** Returns the value of a setting if it is a literal string, null if it is unset, and undefined otherwise. */
+function readLiteralSetting({ settings }: StepDeclaration, name: string): string | null | undefined {
+  const found = settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);
+  return found === undefined ? null : literalString(found.expression);
 }
 
 function withSuffix(path: Expression, suffix: string, build: SyntaxNodeBuilder): Expression {

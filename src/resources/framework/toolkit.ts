@@ -304,7 +304,7 @@ export { isWithin, removeExtraSlashes } from "../../values/host-path.ts";
 export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";
-export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";
+export { linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
 export { listOldValues } from "./old-values.ts";
 export { defineSiblingsQuery, type FileWithSiblings, type SiblingLine } from "./text/sibling-lines.ts";

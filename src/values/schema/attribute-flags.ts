@@ -78,3 +78,6 @@ export function fillPath<T>(
 
 /** Appended to a path to indicate that a step manages everything below that directory, as in `/srv/app/**`. */
 export const subtreeSuffix = "/**";
+
+/** Separates the path of a symbolic link from its configured target in an entry of the `managed` list. */
+export const linkTargetSeparator = "/./->";

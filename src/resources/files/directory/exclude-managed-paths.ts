@@ -7,23 +7,51 @@
  * step writes to it.
  */
 
-import { groupBy, lines, raw, removeExtraSlashes, type Script, script } from "../../framework/index.ts";
+import { groupBy, lines, linkTargetSeparator, subtreeSuffix, raw, removeExtraSlashes, type Script, script } from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
 /** Whether a directory is being searched for files to delete (`purge`) or for files to chown and chmod (`recurse`). */
 export type DirectorySearchPurpose = "purge" | "recurse";
 
+/** The absolute paths that a search skips because other steps manage them. */
+interface ManagedPaths {
+  /**
+   * All paths. A trailing slash means that the other step sets `recurse` itself, so a recursive chown or chmod also skips
+   * that directory's contents.
+   */
+  readonly paths: readonly string[];
+  /** The normalised paths whose current targets are skipped too, if they are symbolic links. */
+  readonly followed: readonly string[];
+  /** The directories whose entire contents are managed by another step. */
+  readonly filled: readonly string[];
+}
+
+/**
+ * Parses the `managed` setting. The configured target of a link takes the place of its current target, so that the search
+ * has the same result before and after the link is created or changed.
+ */
+export function parseManagedPaths(entries: readonly string[]): ManagedPaths {
+  const [paths, filled, links] = [[] as string[], [] as string[], new Set<string>()];
+  for (const entry of entries) {
+    const separator = entry.indexOf(linkTargetSeparator);
+    if (separator >= 0) {
+      const [link, directory] = splitPath(entry.slice(0, separator));
+      const target = entry.slice(separator + linkTargetSeparator.length);
+      links.add(link);
+      paths.push(removeExtraSlashes(target.startsWith("/") ? target : `${directory}/${target}`));
+    } else if (entry.endsWith(subtreeSuffix)) filled.push(entry.slice(0, -subtreeSuffix.length));
+    else paths.push(entry);
+  }
+  const named = paths.filter((path) => path !== "");
+  return { paths: named, followed: named.map(removeExtraSlashes).filter((path) => !links.has(path)), filled };
+}
+
 /**
  * Returns a script that appends find(1) arguments to `$@` to skip the paths that other steps manage. `$d` must be the
  * real path of the working directory, IFS must be a newline, and globbing must be off.
- *
- * @param paths the absolute paths to skip. A trailing slash means that the other step sets `recurse` itself, so a
- *   recursive chown or chmod also skips that directory's contents.
- * @param filled the directories whose entire contents are managed by another step
  */
 export const excludeManagedPaths = (
-  paths: readonly string[],
-  filled: readonly string[],
+  { paths, followed, filled }: ManagedPaths,
   purpose: DirectorySearchPurpose,
 ): Script =>
   paths.length === 0
@@ -33,7 +61,7 @@ export const excludeManagedPaths = (
         ...[...groupBy(paths.map(splitPath), ([, directory]) => directory)].map((group) =>
           excludeInDirectory(group, purpose),
         ),
-        excludeLinkTargets(paths.map(removeExtraSlashes), purpose),
+        ...(followed.length > 0 ? [excludeLinkTargets(followed, purpose)] : []),
         ...filled.map(excludeContents),
         ...(purpose === "recurse" ? paths.filter((path) => path.endsWith("/")).map(excludeContents) : []),
       ]);

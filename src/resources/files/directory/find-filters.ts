@@ -18,10 +18,9 @@ import {
   type Script,
   script,
   shouldFollowLink,
-  subtreeSuffix,
   temporaryNamePattern,
 } from "../../framework/index.ts";
-import { type DirectorySearchPurpose, excludeManagedPaths } from "./exclude-managed-paths.ts";
+import { type DirectorySearchPurpose, excludeManagedPaths, parseManagedPaths } from "./exclude-managed-paths.ts";
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
 
@@ -44,10 +43,7 @@ export function buildSearchScript(
 ): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
-  const managedPaths = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(subtreeSuffix));
-  const filledDirectories = knownStrings(managed).flatMap((one) =>
-    one.endsWith(subtreeSuffix) ? [one.slice(0, -subtreeSuffix.length)] : [],
-  );
+  const spared = parseManagedPaths(knownStrings(managed));
   const keepPatterns = knownStrings(keep)
     .flatMap((one) => toRelativePath(one, directory))
     .flatMap((name) => [name, `${name}/*`]);
@@ -62,8 +58,8 @@ case $d in / | //) echo 'the path is the root directory' >&2; exit 1 ;; esac
 ${printMountsFunction}
 set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backupPattern} ${keepPatterns.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}
-${excludeManagedPaths(managedPaths, filledDirectories, searchPurpose)}
-${lines(chunkPaths(managedPaths.map(removeExtraSlashes)).map(excludeByInode))}
+${excludeManagedPaths(spared, searchPurpose)}
+${lines(chunkPaths(spared.followed).map(excludeByInode))}
 ${body}
 )`;
 }

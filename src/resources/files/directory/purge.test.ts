@@ -197,6 +197,13 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(existsSync(join(root, "outside/precious"))).toBe(true);
   });
 
+  test("keeps the configured target of a link instead of its current target", () => {
+    createEntries("previous", "next");
+    symlinkSync("previous", join(tree, "current"));
+    const paths = [join(tree, "current"), `${tree}/current/./->next`];
+    expect(purge({ managed: paths })).toEqual({ extra: ["previous"], left: ["current", "next"] });
+  });
+
   test("keeps files that are managed through a symbolic or hard link", () => {
     createEntries("real/file", "linked", "target");
     symlinkSync(tree, join(root, "alias"));
