@@ -146,7 +146,9 @@ function encodeManagedPath(
 
 /** Returns the value of a setting if it is a literal string, null if it is unset, and undefined otherwise. */
 function readLiteralSetting({ settings }: StepDeclaration, name: string): string | null | undefined {
-  const found = settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);
+  const found = settings?.body.items.find(
+    (item): item is Attribute => item.kind === "attribute" && item.name === name,
+  );
   return found === undefined ? null : literalString(found.expression);
 }
 

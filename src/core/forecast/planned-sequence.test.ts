@@ -44,6 +44,20 @@ test.each([
   },
 );
 
+test("rejects the removal of a file that an unchanged step needs, unless another step creates it", () => {
+  const planned = planChange("create", "permissions", { path: "/srv/app/a", mode: "0600" });
+  const step: SequencedChange = {
+    ...planned,
+    before: planned.after,
+    decision: { ...planned.decision, action: "none" },
+  };
+  const changes = [planChange("delete", "file", { path: "/srv/app/a" }), step];
+  expect(confirmForecasts(changes).failing.get(step)).toMatchObject([{ code: "file-not-found" }]);
+  expect(
+    confirmForecasts([...changes, planChange("create", "tree", { path: "/srv/app" })]).failing.size,
+  ).toBe(0);
+});
+
 test.each([
   [["/srv/app/sub", "/srv/app/mine"], true],
   [["/srv/app/sub"], false],

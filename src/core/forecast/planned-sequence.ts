@@ -14,6 +14,7 @@ import type { DeferredError, ProblemCause } from "../provider.ts";
 import { findBlockedRemovals } from "./blocked-removals.ts";
 import { type Footprint, getFootprint, mayAffect, usesObject } from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
+import { amendsMetadata, createPrerequisiteCheck } from "./removed-prerequisites.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
@@ -47,7 +48,8 @@ interface Modification<C = SequencedChange> {
 /**
  * Finds the changes that do nothing, and those that cannot succeed.
  *
- * @param changes all planned changes in dependency order, with shared objects already marked as kept
+ * @param changes all planned changes in dependency order, with shared objects already marked as kept. The list
+ *   also has the unchanged instances of the types that {@link amendsMetadata} selects.
  */
 export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
   const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
@@ -55,6 +57,7 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     (!deletesObject(change) && mayApplyNothing(change)) ||
     change.deferredErrors ||
     change.removalErrors ||
+    amendsMetadata(change.type) ||
     change.decision.removalObstacles?.length;
   if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
   const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
@@ -78,6 +81,8 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     ];
     if (errors.length > 0) failing.set(change, errors);
   }
+  for (const [change, error] of findRemovedPrerequisites(changes, removals))
+    if (!failing.has(change)) failing.set(change, [error]);
   return { idle, failing, blocked };
 }
 
@@ -108,6 +113,25 @@ const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: Sequence
   action === "replace"
     ? createFirst !== true
     : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
+
+/** Returns an error for each step that needs a file which one of the removals deletes. */
+function findRemovedPrerequisites<C extends SequencedChange>(
+  changes: readonly C[],
+  removals: readonly Modification[],
+): readonly (readonly [C, Diagnostic])[] {
+  const certain = removals.filter(({ change }) => removesObject(change) === "yes");
+  const steps = changes.filter(({ type, after }) => !isNull(after) && amendsMetadata(type));
+  if (certain.length === 0 || steps.length === 0) return [];
+  const getPlanned = (change: C) => toModification(change, false).footprint;
+  const check = createPrerequisiteCheck(
+    certain.map(({ footprint }) => footprint),
+    changes.filter(appliesObject).map(getPlanned),
+  );
+  return steps.flatMap((change) => {
+    const error = check(getPlanned(change));
+    return error === undefined ? [] : [[change, error] as const];
+  });
+}
 
 const isAction = ({ type }: SequencedChange): boolean => kinds.get(type)?.role === "action";
 

@@ -1,5 +1,6 @@
 /** @module Marks the planned changes that do nothing on their host, and reports those that cannot succeed (rule P6). */
 import {
+  amendsMetadata,
   confirmForecasts,
   keepObject,
   type ObjectRetentionReason,
@@ -31,7 +32,9 @@ export function applyForecasts(
 ): (instance: PlannedInstance) => PlannedInstance {
   const changing = instances.filter(({ decision }) => decision.action !== "none");
   const { idle, failing, blocked } = confirmForecasts(
-    changing.map((instance) => toSequencedChange(instance, shared)),
+    instances
+      .filter(({ decision, type }) => decision.action !== "none" || amendsMetadata(type.name))
+      .map((instance) => toSequencedChange(instance, shared)),
   );
   for (const [{ instance }, errors] of failing) {
     const { subject, loaded, config, marks } = instance;

@@ -278,16 +278,21 @@ test.each([
   ]);
 });
 
-test.each([false, true])("journals the missing parents before it writes a file (one by one: %s)", async (oneByOne) => {
-  const journals: string[] = [];
-  await apply([file("old/new/f"), file("g")], {
-    oneByOne,
-    before: "mkdir old",
-    onWrite: () => journals.push(readFileSync(journalPath(statePath()), "utf8")),
-  });
-  const records = [...journals[0]!.matchAll(/"private": ?"([^"]+)"/g)].map(([, data]) => JSON.parse(atob(data!)).directories);
-  expect(records.filter(Boolean)).toEqual([{ [join(directory, "a/old/new")]: "created" }]);
-});
+test.each([false, true])(
+  "journals the missing parents before it writes a file (one by one: %s)",
+  async (oneByOne) => {
+    const journals: string[] = [];
+    await apply([file("old/new/f"), file("g")], {
+      oneByOne,
+      before: "mkdir old",
+      onWrite: () => journals.push(readFileSync(journalPath(statePath()), "utf8")),
+    });
+    const records = [...journals[0]!.matchAll(/"private": ?"([^"]+)"/g)].map(
+      ([, data]) => JSON.parse(atob(data!)).directories,
+    );
+    expect(records.filter(Boolean)).toEqual([{ [join(directory, "a/old/new")]: "created" }]);
+  },
+);
 
 test("records all steps in the journal before writing the first file", async () => {
   const seen: unknown[] = [];

@@ -7,7 +7,16 @@
  * step writes to it.
  */
 
-import { groupBy, lines, linkTargetSeparator, subtreeSuffix, raw, removeExtraSlashes, type Script, script } from "../../framework/index.ts";
+import {
+  groupBy,
+  lines,
+  linkTargetSeparator,
+  raw,
+  removeExtraSlashes,
+  type Script,
+  script,
+  subtreeSuffix,
+} from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
 /** Whether a directory is being searched for files to delete (`purge`) or for files to chown and chmod (`recurse`). */

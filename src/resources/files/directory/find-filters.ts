@@ -20,7 +20,11 @@ import {
   shouldFollowLink,
   temporaryNamePattern,
 } from "../../framework/index.ts";
-import { type DirectorySearchPurpose, excludeManagedPaths, parseManagedPaths } from "./exclude-managed-paths.ts";
+import {
+  type DirectorySearchPurpose,
+  excludeManagedPaths,
+  parseManagedPaths,
+} from "./exclude-managed-paths.ts";
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
 
