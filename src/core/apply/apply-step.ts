@@ -317,7 +317,8 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
     const planned = decodePrivate(schema, plannedPrivate);
     const directories = new Map([...(before.directories ?? []), ...(planned.directories ?? [])]);
     const current = { ...planned, existedBefore, holderMade, directories, ...(parents && { parents }) };
-    const isOutdated = planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
+    const isOutdated =
+      planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
     if (isOutdated || parents || before.directories?.size)
       onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
     return;

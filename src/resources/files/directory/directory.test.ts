@@ -149,14 +149,12 @@ describe("remove", () => {
 
 test.each([
   ["delete", ["removes a"]],
-  [null, undefined],
+  [null, []],
 ])("with on_remove = %s, the plan of a removal lists the contents as %j", (onRemove, text) => {
   const removal = directoryKind.removalSettings!(
     directoryObject("/srv", { on_remove: onRemove, purge: true }),
   );
   const facts = { kind: "directory", link: false, extra: ["a"] };
-  expect(directoryKind.followUp!.buildProbe(facts, removal, "plan_check") !== undefined).toBe(
-    text !== undefined,
-  );
-  expect(directoryKind.sideEffects!(facts, removal, { named: new Set() })?.text).toEqual(text);
+  const effects = directoryKind.sideEffects!(facts, removal, { named: new Set() });
+  expect([effects?.text, effects?.obstacles]).toEqual([text, onRemove === null ? ["/srv/a"] : undefined]);
 });
