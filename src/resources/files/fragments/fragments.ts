@@ -23,6 +23,7 @@ import {
   formatContentPlaceholder,
   getFileText,
   getPathKey,
+  hiddenContentReason,
   type ModifyRequest,
   type Operation,
   observeMetadata,
@@ -36,7 +37,6 @@ import {
   type ReadRequest,
   type Refusal,
   redactPrivateText,
-  refusePrivateFile,
   refuseUnreadableFile,
   refuseUntrustedFile,
   removeText,
@@ -184,22 +184,20 @@ function readValues({
   return { ...metadata, rendered: redactPrivateText(facts, settings.rendered ?? "") ?? getFileText(facts) };
 }
 
+const refuseAssembly = (path: string, problem: string): Refusal => ({
+  do: "refuse",
+  code: "file-assembly-blocked",
+  summary: "Cannot assemble the file",
+  detail: `On the host, ${path} cannot be assembled: ${problem}.`,
+});
+
 function writeAssembled(
   settings: Planned<FragmentsSettings>,
   facts: FragmentFacts,
   prior?: Stored<FragmentsSettings>,
 ): readonly Operation[] {
   const { content, others, problem } = facts;
-  if (problem !== undefined) {
-    const detail = `On the host, ${settings.path} cannot be assembled: ${problem}.`;
-    const refusal: Refusal = {
-      do: "refuse",
-      code: "file-assembly-blocked",
-      summary: "Cannot assemble the file",
-      detail,
-    };
-    return [withFailureCause(refusal, facts.cause)];
-  }
+  if (problem !== undefined) return [withFailureCause(refuseAssembly(settings.path, problem), facts.cause)];
   const squatted = refuseUntrustedFile(settings.path, facts.file, settings);
   if (squatted) return [squatted];
   const keepsContent = settings.rendered === null && settings.assembled === null && prior?.assembled !== true;
@@ -208,6 +206,8 @@ function writeAssembled(
   if (facts.file?.hidden && hasContent(facts, assembled))
     return writeText({ ...facts, content: assembled }, assembled, options);
   if (facts.file?.hidden && keepsContent)
-    return planMetadataChange(settings, facts.file) === undefined ? [] : [refusePrivateFile(settings.path)];
+    return planMetadataChange(settings, facts.file) === undefined
+      ? []
+      : [refuseAssembly(settings.path, `its externally managed content ${hiddenContentReason}`)];
   return writeText(facts, ((keepsContent || hasContent(facts, assembled)) && content) || assembled, options);
 }
