@@ -35,6 +35,19 @@ describeLab("diagnostic codes of ACLs, capabilities and certificates", () => {
     detail: "/etc/issue is not a directory",
   });
 
+  const createPrivateFile = (directory: string) =>
+    `install -d -o plain ${directory} && install -m 600 /dev/null ${directory}/private`;
+  triggers("acl", "file-change-blocked", {
+    setUp: createPrivateFile("/srv/acl-theirs"),
+    settings: readable("/srv/acl-theirs/private", "user:plain"),
+    detail: "another user may have moved to this path",
+  });
+  triggers("permissions", "file-change-blocked", {
+    setUp: createPrivateFile("/srv/mode-theirs"),
+    settings: 'path = "/srv/mode-theirs/private"; mode = "a+r"',
+    detail: "another user may have moved to this path",
+  });
+
   triggers("capabilities", "file-not-found", {
     settings: 'path = "/srv/missing"; capabilities = ["cap_net_raw"]',
     detail: "/srv/missing does not exist",
@@ -49,6 +62,12 @@ describeLab("diagnostic codes of ACLs, capabilities and certificates", () => {
     setUp: "openssl genpkey -algorithm ed25519 -out /srv/combined.pem",
     settings: `${site}; path = "/srv/combined.pem"`,
     detail: "/srv/combined.pem contains a private key",
+  });
+  triggers("certificate", "file-change-blocked", {
+    setUp: "install -d -o plain /srv/key-theirs",
+    settings:
+      'common_name = "example.com"; path = "/srv/site.pem"; key_path = "/srv/key-theirs/new/site.key"',
+    detail: "Set key_owner",
   });
   triggers("certificate", "invalid-certificate-authority", {
     settings: `${site}; path = "/srv/site.pem"; ca_path = "/srv/ca.pem"; ca_key_path = "/srv/ca.key"`,

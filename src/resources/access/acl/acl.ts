@@ -10,6 +10,7 @@
  * See ansible-collections/ansible.posix#592, #688.
  */
 
+import { posix } from "node:path";
 import {
   asRefusal,
   type CheckRequest,
@@ -33,6 +34,7 @@ import {
   type Refusal,
   raw,
   readFailureRefusal,
+  refusePrivateFile,
   reportKept,
   type Script,
   script,
@@ -40,7 +42,7 @@ import {
 } from "../../framework/index.ts";
 import editLibrary from "./edit.sh";
 import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";
-import { type AclFacts, aclFacts, recursiveAclFollowUp } from "./facts.ts";
+import { type AclFacts, aclFacts, aclFollowUp } from "./facts.ts";
 import { type AclSettings, aclSettings } from "./schema.ts";
 
 export const aclKind = defineStep({
@@ -72,7 +74,7 @@ export const aclKind = defineStep({
   },
   read: {
     query: aclFacts,
-    followUp: recursiveAclFollowUp,
+    followUp: aclFollowUp,
     exists: ({ facts, settings }) => settings.state === "absent" || facts.effective !== undefined,
     values: readValues,
     differences: {
@@ -258,10 +260,17 @@ function setEntry(
       : matchesPermissions(effective, permissions, isDirectory);
   if (!recurses && isUpToDate) return [];
   const edit = { entry: numeric, permissions, removesDefaultAcl };
+  // Removing an entry that already grants read access cannot expose a private file.
+  const onlyRevokes =
+    permissions === undefined && facts.isPrivate === true && effective?.startsWith("r") === true;
+  const privateFile = onlyRevokes ? undefined : facts.privateFile;
+  const refusal = refusePrivateFile(path);
+  if (privateFile?.hidden) return [refusal];
   const pathScript = changePinnedPath(
     path,
     script`${raw(editLibrary)}
-c3x_act() { ${buildEditCommand(edit)} "$1"; }`,
+c3x_act() { ${onlyRevokes ? requireReadAccess(numeric) : raw("")}${buildEditCommand(edit)} "$1"; }`,
+    onlyRevokes ? "touch" : "give",
   );
   const purpose = `change the access control list of ${path}`;
   // Change the top directory last. The new ACL entry may give another user write access, which would let that user
@@ -272,8 +281,16 @@ c3x_act() { ${buildEditCommand(edit)} "$1"; }`,
     script: editScript,
     purpose,
     dedicatedChannel: editScript !== pathScript,
+    ...(privateFile &&
+      (privateFile.mode & 0o040) === 0 && {
+        needsTrustedPath: { path: posix.dirname(path), owner: privateFile.owner, refusal },
+      }),
   }));
 }
+
+/** Returns a command that fails unless the file in `$1` still has the entry with read access, because it may be another file. */
+const requireReadAccess = (entry: string): Script =>
+  script`getfacl -cpnE -- "$1" | grep -q ${`^${entry}:r`} || c3x_refuse 'changed while it was being read'; `;
 
 function buildRecursiveScript(path: string, edit: AclEdit): Script {
   const action = script`${raw(editLibrary)}

@@ -6,13 +6,17 @@
 import {
   type AccountDatabase,
   buildAccountsScript,
+  buildPathsScript,
   buildSectionsScript,
   definiteValue,
   enterDirectory,
   type FactQuery,
   type FollowUpHooks,
+  isPlanRead,
+  type PathFacts,
   type Planned,
   parseAccounts,
+  parsePaths,
   parseSections,
   ResponseError,
   type Script,
@@ -38,6 +42,10 @@ export interface AclFacts {
   readonly needsDefaultAcl: boolean;
   /** Whether any file or subdirectory lacks the desired ACL entry. It is only checked if `recurse` is set. */
   readonly differsBelow?: boolean;
+  /** Whether the path is a file that not every user can read. */
+  readonly isPrivate?: boolean;
+  /** The metadata of a private file, which shows whether an attacker may have moved it here. Only a plan reads this. */
+  readonly privateFile?: PathFacts;
 }
 
 export type AclQueryKey = readonly [path: string, entry: string];
@@ -100,6 +108,7 @@ export const aclFacts: FactQuery<AclFacts, AclQueryKey, Planned<AclSettings>> = 
         facts: {
           ...(lacks && { lacks }),
           isDirectory: type === "directory",
+          ...(type === "file" && /^other::-/m.test(list) && { isPrivate: true }),
           numeric: numeric ?? entry,
           effective,
           masked: findMaskedEntries(list, numeric ?? entry),
@@ -139,10 +148,12 @@ $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit
 
 /**
  * Checks the ACL entry on all paths inside a directory. The comparison runs on the host, because a tree may contain
- * millions of files.
+ * millions of files. For a private file, a plan instead checks whether its ACL can be changed safely.
  */
-export const recursiveAclFollowUp: FollowUpHooks<AclSettings, AclFacts> = {
-  buildProbe({ facts: { lacks, isDirectory, numeric }, settings }) {
+export const aclFollowUp: FollowUpHooks<AclSettings, AclFacts> = {
+  buildProbe({ facts: { lacks, isDirectory, isPrivate, numeric }, settings, purpose }) {
+    if (isPrivate && isPlanRead(purpose))
+      return { type: "script", script: buildPathsScript([[settings.path, true]], false) };
     if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>
       script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${buildPermissionsPattern(settings, type)}`} ${firstMismatchProgram} || exit`;
@@ -154,6 +165,12 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
     };
   },
   parse({ response: { status, stdout, stderr }, facts }) {
+    if (facts.isPrivate) {
+      const [found] = parsePaths(stdout, [["", true]], false);
+      return found?.state === "present" && found.facts.kind === "file"
+        ? { ...facts, privateFile: found.facts }
+        : facts;
+    }
     if (status !== 0)
       throw new ResponseError(`could not be inspected: ${stderr.toString("utf8").trim()}`, {
         failureCause: "query-failed",
