@@ -101,12 +101,16 @@ export const removeUnwantedLines = (content: Buffer, settings: LineEditSettings)
 /**
  * Returns the content of the file with the desired line inserted or updated.
  *
- * @param before the line that the previous apply wrote, which is replaced if it is still in the file
+ * @param before the line that the previous apply wrote. If it is still in the file, it is replaced, or removed if the
+ *   file already contains the desired line.
  */
 export function withLine(content: Buffer, settings: LineEditSettings, before: string | undefined): Buffer {
   const lines = splitLines(content);
   const found = searchLines(lines, settings);
-  if (found.state === "up_to_date") return content;
+  const line = String(settings.line);
+  const old =
+    before === undefined || before === line ? -1 : lines.findLastIndex(({ text }) => text === before);
+  if (found.state === "up_to_date") return old < 0 ? content : joinLines(lines.toSpliced(old, 1));
   if (found.state === "other")
     return joinLines(
       [...listReplacements(lines, settings)].reduce(
@@ -114,8 +118,6 @@ export function withLine(content: Buffer, settings: LineEditSettings, before: st
         lines,
       ),
     );
-  const line = String(settings.line);
-  const old = before === undefined ? -1 : lines.findLastIndex(({ text }) => text === before);
   return joinLines(
     old >= 0 ? replaceLine(lines, old, line) : insertLine(lines, insertionIndex(lines, settings), line),
   );
