@@ -1,5 +1,5 @@
 /** Tests the plans of several edits of one file. */
-import { chmodSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Plan } from "../../src/engine/plan.ts";
@@ -58,4 +58,21 @@ test("hides the diff of a world-readable file in a directory that only its owner
   chmodSync(embedded.host.root, 0o700);
   const [change] = (await embedded.plan(yaml("one", "a"))).changes;
   expect(change!.decision.fileDiffs).toMatchObject([{ hidden: "private", hunks: [] }]);
+});
+
+const line = (name: string, text: string) => step(name, "line", `line = "${text}"`);
+
+test("removes the previous line of a step whose new line is already in the file", async () => {
+  writeFileSync(conf(), "");
+  await embedded.apply(line("a", "one") + line("b", "two"));
+  await embedded.apply(line("a", "two") + line("b", "two"));
+  expect(readFileSync(conf(), "utf8")).toBe("two\n");
+});
+
+test("keeps the origin of each line if two steps exchange their lines", async () => {
+  writeFileSync(conf(), "theirs\n");
+  await embedded.apply(line("a", "ours") + line("b", "theirs"));
+  await embedded.apply(line("a", "theirs") + line("b", "ours"), { sharesOwnership: true });
+  await embedded.apply("");
+  expect(readFileSync(conf(), "utf8")).toBe("theirs\n");
 });

@@ -49,6 +49,8 @@ export interface FixtureRunOptions {
   readonly mode?: Plan["mode"];
   /** The part of the circuit that the run selects. Default: all of it. */
   readonly selection?: RunFilterOptions;
+  /** Whether steps inherit the origin of an object from each other, as they do in the CLI. Default: false. */
+  readonly sharesOwnership?: boolean;
   /** Called between plan and apply. */
   readonly between?: () => void;
   /** Interrupts the run gracefully, like Ctrl-C. */
@@ -95,7 +97,10 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
     more: FixtureRunOptions,
     work: (run: RunAwaitingApply, plan: Plan) => Promise<T>,
   ): Promise<T> => {
-    const provider = createProvider({ sessions: createSessionPool() });
+    const provider = createProvider({
+      sessions: createSessionPool(),
+      sharesOwnership: more.sharesOwnership ?? false,
+    });
     try {
       const run = await start(circuit, more, provider);
       try {

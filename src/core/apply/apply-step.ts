@@ -257,7 +257,10 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   const { machine, recreate = false } = before;
   const found = work.context.deliveries.findOriginal(work) ?? before.found;
   const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
-  if (!recreate && !isCreate(request))
+  // An update that leaves its object to another step moves on to an object with its own origin. If it was interrupted,
+  // however, it may have created that object itself.
+  const leavesObject = request.shared?.isWhole === true && planned.unsettled !== true;
+  if (!recreate && !isCreate(request) && !leavesObject)
     return kind.container === undefined
       ? data
       : updateProvenance(
