@@ -39,7 +39,7 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
       shell: async (script) => (await host!.exec(script)).status,
       async makeRoot() {
         roots++;
-        await host!.must(`mkdir -m 0700 /srv/case${roots}`);
+        await host!.must(`mkdir -m 0710 /srv/case${roots}`);
         return `/srv/case${roots}`;
       },
     };

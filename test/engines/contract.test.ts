@@ -3,7 +3,7 @@
  * in the contract table to be covered. The host runs in this process. Engines that are not installed are skipped.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
@@ -47,7 +47,10 @@ interface Instance<R extends LifecycleCase = LifecycleCase> {
 const createInstances = <R extends LifecycleCase>(rows: readonly R[]): readonly Instance<R>[] =>
   rows.map((row, i) => {
     const name = `row${i}`;
-    return { row, name, address: `${row.type}.${name}`, root: mkdtempSync(join(host.root, "case-")) };
+    const root = mkdtempSync(join(host.root, "case-"));
+    // A plan does not show the content of files below a private directory.
+    chmodSync(root, 0o710);
+    return { row, name, address: `${row.type}.${name}`, root };
   });
 /** A test case that covers the full lifecycle: edits, drift, external deletion and removal. */
 type ContractCase = LifecycleCase & Required<Pick<LifecycleCase, "edited" | "drift" | "proof" | "vanish">>;

@@ -1,6 +1,6 @@
 /** @module Starts an in-process SSH server on localhost, so that resource types can be tested without a real host. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
@@ -40,7 +40,10 @@ export function useDemoHost({ clear = [], ...options }: DemoTestHostOptions = {}
     shell: async (script) => spawnSync("/bin/sh", ["-c", script]).status ?? 128,
     async makeRoot() {
       for (const path of clear) rmSync(join(host.root, path), { recursive: true, force: true });
-      return mkdtempSync(join(host.root, "case-"));
+      const root = mkdtempSync(join(host.root, "case-"));
+      // A plan does not show the content of files below a private directory.
+      chmodSync(root, 0o710);
+      return root;
     },
   });
 }

@@ -1,7 +1,15 @@
 /**
  * Checks the README's circuit and its picture of a plan. To update the picture, run this file with Vitest's `--update` option.
  */
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -49,6 +57,8 @@ describe("README", () => {
     const cwd = createTemporaryDirectory(join(tmpdir(), "conn3x-readme-"));
     // The plan aligns its columns to the longest path, so each host's directory must be as long as the one that it replaces.
     const files = createTemporaryDirectory("/tmp/c");
+    // A plan does not show the content of files below a private directory.
+    chmodSync(files, 0o710);
     expect(join(files, "web2")).toHaveLength(nginxDirectory.length);
     const hosts: string[] = [];
     for (const name of ["web1", "web2"]) {

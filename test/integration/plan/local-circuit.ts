@@ -2,7 +2,7 @@
  * @module Runs a circuit in a local directory with the real kinds and the embedded engine, and renders its
  * human-readable output.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -28,6 +28,8 @@ export function createLocalCircuit(
   wrap = (provider: Provider) => provider,
 ) {
   const root = mkdtempSync(join(tmpdir(), "conn3x-plan-"));
+  // A plan does not show the content of files below a private directory.
+  chmodSync(root, 0o710);
   const sessions = createSessionPool();
   onTestFinished(async () => {
     await sessions.close();
