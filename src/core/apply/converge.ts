@@ -16,7 +16,7 @@ import { performGuarded } from "../guards/perform-guarded.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
 import { assertAdoptable } from "../objects/verify-adopted-object.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { type AnyStepImplementation, exactNames } from "../read/step-facts.ts";
+import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -143,7 +143,10 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     request.shared,
   );
   const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
-  const desired = found.state === "present" ? preserveIgnoredSettings(work, found.facts) : work.desired;
+  const desired =
+    found.state === "present"
+      ? preserveIgnoredSettings(withCurrentMetadata(work, found.facts), found.facts)
+      : work.desired;
   const operations = kind.operate(
     desired,
     stored ? withDeclaredMembers(work, stored, found) : found,
@@ -238,6 +241,27 @@ async function performAndRead(
     ? act()
     : context.restarts.track(getHostIdentity(session), undefined, act));
   return { responses: responses, after: await (early ?? read()) };
+}
+
+/**
+ * Replaces the unset mode, owner and group in an update of a path with their current values. The plan has copied them from
+ * the host, but an earlier step, such as an `acl`, may have changed them since.
+ */
+function withCurrentMetadata(work: StepApplyContext, facts: unknown): StepApplyContext {
+  const { kind, desired, request } = work;
+  if (isCreate(request) || kind.reach !== "paths") return work;
+  const [config, prior] = [getFields(request.config), plainObject(request.prior)];
+  const copied = ["mode", "owner", "group"].filter(
+    (name) =>
+      kind.schema.attributes[name]?.observed &&
+      config?.get(name)?.data === null &&
+      desired[name] !== null &&
+      desired[name] === prior[name],
+  );
+  if (copied.length === 0 || !belongsToInstance(kind, facts, desired)) return work;
+  const observed = kind.observe(facts, desired);
+  const current = copied.map((name) => [name, observed[name] ?? desired[name]!]);
+  return { ...work, desired: { ...desired, ...Object.fromEntries(current) } };
 }
 
 /**
