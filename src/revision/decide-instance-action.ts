@@ -215,12 +215,13 @@ function decideExisting(
     return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
   }
   // Handlers normally run by being replaced. A handler's `plan` hook can instead request a run as an in-place update,
-  // by marking the `revision` attribute as unknown.
+  // by marking the `revision` attribute as unknown. A step's hook can declare in the same way that an edit affects the host.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =
     action === "replace" ||
     runsInPlace ||
-    (kind.role === "step" && (comparison.touchesHost || others.length > 0));
+    (kind.role === "step" &&
+      (comparison.touchesHost || others.length > 0 || isUnknown(planned.get("revision")!)));
   const revision = prior.get("revision")!;
   planned.set("revision", runsAgain || isNull(revision) ? unknownValue(revision.type) : revision);
   return {

@@ -159,6 +159,8 @@ export interface Decision {
   readonly removesNothing?: true;
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
   readonly removalObstacles?: readonly string[];
+  /** Set if an update needs no operation, provided that the removals of the plan delete all of these paths. */
+  readonly needsNoOperationWithout?: readonly string[];
   /**
    * Set if the whole change does nothing on the host, even after the earlier changes of the plan (rule P6). For a
    * handler, it means that the handler does not run. Only an engine sets it.

@@ -156,3 +156,16 @@ export function mayAffect(
     );
   return change.paths.length > 0;
 }
+
+/** Returns a function that checks whether one of the given removals deletes the file or link at a path. */
+export function indexDeletedFiles(
+  removed: readonly Footprint[],
+): (path: string, host: string | undefined) => boolean {
+  const deleted = new Set(
+    removed
+      .flatMap(({ claims }) => claims)
+      .filter(({ whole, fileType }) => whole !== undefined || fileType === "link")
+      .flatMap(({ path, written, host }) => [`${path} ${host}`, `${written} ${host}`]),
+  );
+  return (path, host) => deleted.has(`${path} ${host}`);
+}

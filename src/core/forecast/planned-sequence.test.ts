@@ -44,6 +44,17 @@ test.each([
   },
 );
 
+test.each([
+  [["/srv/app/a"], true],
+  [["/srv/app/a", "/srv/app/b"], false],
+])("treats a purge as idle only if the removals delete all of its files: %j", (paths, isIdle) => {
+  const planned = planChange("create", "directory", { path: "/srv/app", purge: true });
+  const purge = { ...planned, decision: { ...planned.decision, needsNoOperationWithout: paths } };
+  expect(
+    confirmForecasts([planChange("delete", "file", { path: "/srv/app/a" }), purge]).idle.has(purge),
+  ).toBe(isIdle);
+});
+
 test("rejects the removal of a file that an unchanged step needs, unless another step creates it", () => {
   const planned = planChange("create", "permissions", { path: "/srv/app/a", mode: "0600" });
   const step: SequencedChange = {

@@ -12,7 +12,7 @@ import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
 import { findBlockedRemovals } from "./blocked-removals.ts";
-import { type Footprint, getFootprint, mayAffect, usesObject } from "./footprint.ts";
+import { type Footprint, getFootprint, indexDeletedFiles, mayAffect, usesObject } from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
 import { amendsMetadata, createPrerequisiteCheck } from "./removed-prerequisites.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
@@ -58,15 +58,18 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     change.deferredErrors ||
     change.removalErrors ||
     amendsMetadata(change.type) ||
+    change.decision.needsNoOperationWithout ||
     change.decision.removalObstacles?.length;
   if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
   const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
   const blocked = findBlockedRemovals(removals);
-  const mayBeIdle = (change: C) => (!deletesObject(change) || blocked.has(change)) && mayApplyNothing(change);
+  for (const change of findPreemptedUpdates(changes, removals)) idle.add(change);
+  const mayBeIdle = (change: C) =>
+    !idle.has(change) && (!deletesObject(change) || blocked.has(change)) && mayApplyNothing(change);
   const modifications = new Modifications([
     ...removals.filter(({ change }) => !blocked.has(change)),
     ...changes
-      .filter((change) => appliesObject(change) && !mayBeIdle(change))
+      .filter((change) => appliesObject(change) && !idle.has(change) && !mayBeIdle(change))
       .map((change) => toModification(change, false)),
   ]);
   for (const change of changes.filter(mayBeIdle)) {
@@ -113,6 +116,25 @@ const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: Sequence
   action === "replace"
     ? createFirst !== true
     : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
+
+/** Returns the updates that have nothing left to do after the removals, such as a purge of the file of a removed step. */
+function findPreemptedUpdates<C extends SequencedChange>(
+  changes: readonly C[],
+  removals: readonly Modification[],
+): readonly C[] {
+  const updates = changes.filter(
+    (change) =>
+      change.decision.needsNoOperationWithout && appliesObject(change) && !hasOverridingReason(change),
+  );
+  if (updates.length === 0) return [];
+  const isDeleted = indexDeletedFiles(
+    removals.filter(({ change }) => isDeletedFirst(change)).map(({ footprint }) => footprint),
+  );
+  return updates.filter((change) => {
+    const { host } = toModification(change, false).footprint;
+    return change.decision.needsNoOperationWithout!.every((path) => isDeleted(path, host));
+  });
+}
 
 /** Returns an error for each step that needs a file which one of the removals deletes. */
 function findRemovedPrerequisites<C extends SequencedChange>(
@@ -164,11 +186,14 @@ const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
   "requested",
 ]);
 
+const hasOverridingReason = ({ decision }: SequencedChange): boolean =>
+  decision.reasons.some(({ kind }) => overridingReasons.has(kind));
+
 /** Checks whether a step performs no operation on the host as it is now, apart from removing its old object. */
 function mayApplyNothing(change: SequencedChange): boolean {
-  const { action, reasons, needsNoOperation } = change.decision;
+  const { action, needsNoOperation } = change.decision;
   if (action === "none" || kinds.get(change.type)?.role !== "step") return false;
-  if (reasons.some(({ kind }) => overridingReasons.has(kind))) return false;
+  if (hasOverridingReason(change)) return false;
   return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
 }
 

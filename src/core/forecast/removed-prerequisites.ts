@@ -6,7 +6,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
-import { type Footprint, mayAffect } from "./footprint.ts";
+import { type Footprint, indexDeletedFiles, mayAffect } from "./footprint.ts";
 
 /** Checks whether the steps of a resource type change the metadata of a file that they do not create. */
 export function amendsMetadata(type: string): boolean {
@@ -25,13 +25,7 @@ export function createPrerequisiteCheck(
   removed: readonly Footprint[],
   applied: readonly Footprint[],
 ): (step: Footprint) => Diagnostic | undefined {
-  const deleted = new Set(
-    removed.flatMap(({ claims }) =>
-      claims.flatMap(({ whole, fileType, path, host }) =>
-        whole || fileType === "link" ? `${path} ${host}` : [],
-      ),
-    ),
-  );
+  const isDeleted = indexDeletedFiles(removed);
   const mayBeCreated = (step: Footprint): boolean =>
     applied.some(
       (one) =>
@@ -39,9 +33,7 @@ export function createPrerequisiteCheck(
         mayAffect(one, step, { type: "paths", aspect: "existence" }, false),
     );
   return (step) => {
-    const missing = step.claims.find(
-      ({ mustExist, path, host }) => mustExist && deleted.has(`${path} ${host}`),
-    );
+    const missing = step.claims.find(({ mustExist, path, host }) => mustExist && isDeleted(path, host));
     if (missing === undefined || mayBeCreated(step)) return undefined;
     return errorDiagnostic(
       "file-not-found",

@@ -106,6 +106,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
         ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
         ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),
+        ...(checkResult.besides?.subjects && { needsNoOperationWithout: checkResult.besides.subjects }),
         ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
         ...(isUndone ? {} : getKeepDecision(kind, request, data, decision)),
       },

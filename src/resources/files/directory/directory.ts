@@ -11,6 +11,7 @@ import {
   type ApplyRequest,
   at,
   buildPathsScript,
+  type ChangeContext,
   type DanglingLink,
   type DeleteRequest,
   type Desired,
@@ -23,6 +24,8 @@ import {
   exactPrincipals,
   type FactQuery,
   type FailureCause,
+  getRootName,
+  hasUnknown,
   keptResponse,
   lines,
   type Operation,
@@ -135,7 +138,8 @@ export const directoryKind = defineStep({
     modify: planContents,
     check: ({ planned, facts }) => (facts === null ? [] : checkPlan(planned, facts)),
     needs: ({ planned }) => requireOwnerAndGroup(planned),
-    sideEffects: ({ planned, facts }) => listRemovalEffects(planned, facts),
+    sideEffects: ({ planned, facts, changes }) =>
+      listRemovalEffects(planned, facts) ?? listReleasedEntries(planned, facts, changes),
   },
   apply: applyDirectory,
   delete: removeDirectory,
@@ -219,6 +223,27 @@ function listRemovalEffects(
       obstacles: facts.extra.map((name) => `${removeExtraSlashes(path)}/${name}`),
     };
   return { text: facts.extra.map((name) => `removes ${quoteIfNeeded(name)}`), removes: [] };
+}
+
+/** Returns the entries that an update has to change, if its only cause is a change in the paths of other steps. */
+function listReleasedEntries(
+  planned: PlannedDirectory,
+  facts: DirectoryFacts,
+  changes: ChangeContext["changes"],
+): SideEffects | undefined {
+  if (
+    facts.kind !== "directory" ||
+    changes.length === 0 ||
+    changes.some(({ path }) => getRootName(path) !== "managed")
+  )
+    return undefined;
+  if (hasUnknown(planned.managed) || planMetadataChange(planned, facts) !== undefined) return undefined;
+  const names = [...(facts.extra ?? []), ...(facts.differing ?? [])];
+  return {
+    text: [],
+    removes: [],
+    subjects: names.map((name) => `${removeExtraSlashes(planned.path)}/${name}`),
+  };
 }
 
 function describeNonDirectory(facts: DirectoryFacts): string {

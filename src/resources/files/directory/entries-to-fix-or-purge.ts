@@ -12,6 +12,7 @@ import {
   definiteValue,
   hasDifferentOwnerNames,
   hasUnknown,
+  knownStrings,
   lines,
   type ModifyRequest,
   type PartialValues,
@@ -22,13 +23,16 @@ import {
   quoted,
   ResponseError,
   raw,
+  removeExtraSlashes,
   type SettingsDiff,
   type Stored,
   script,
+  subtreeSuffix,
   takeOwnerAliases,
   Unknown,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { parseManagedPaths } from "./exclude-managed-paths.ts";
 import { findAllEntries, findExtraEntries, findFirstEntries } from "./purge.ts";
 import { findDifferingEntries, recursiveSettings } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
@@ -179,6 +183,9 @@ function measureNameList(output: Buffer): number {
 export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
   planNames(diff, "recurse", "differing");
+  // The cast gives access to `revision`, which is added to every resource type.
+  if (releasesEntries(diff))
+    (diff as unknown as SettingsDiff<{ revision: unknown }>).setNewComputed("revision");
   if (diff.isIgnored("recurse")) return;
   const set = recursiveSettings.filter((name) => diff.config(name) !== null && !diff.isIgnored(name));
   const isKnown = [diff.get("recurse"), ...recursiveSettings.map((name) => diff.config(name))].every(
@@ -186,6 +193,21 @@ export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   );
   if (!isKnown) diff.setNewComputed("hands_on");
   else diff.setNew("hands_on", diff.get("recurse") === true ? set : null);
+}
+
+/** Checks whether `purge` or `recurse` may now reach an entry that another step has managed so far. */
+function releasesEntries(diff: SettingsDiff<DirectorySettings>): boolean {
+  const searches = (["purge", "recurse"] as const).some(
+    (flag) => diff.get(flag) !== false && !diff.isIgnored(flag),
+  );
+  const path = diff.prior("path");
+  if (diff.creating || !searches || !diff.hasChange("managed")) return false;
+  const [before, after] = [diff.prior("managed"), diff.get("managed")].map((entries) => {
+    const { paths, filled } = parseManagedPaths(knownStrings(entries));
+    return [...paths, ...filled.map((one) => `${one}${subtreeSuffix}`)];
+  });
+  const remaining = new Set(after);
+  return before!.some((one) => one.startsWith(`${removeExtraSlashes(path!)}/`) && !remaining.has(one));
 }
 
 /**
