@@ -2,6 +2,7 @@
 
 import {
   type CheckRequest,
+  conventionalHome,
   type Diagnostic,
   definiteValue,
   didYouMean,
@@ -162,8 +163,9 @@ export function describeSideEffects(
   const { user } = facts;
   if (user === undefined) return [];
   if (isDesiredAbsent(planned)) {
-    if (planned.remove_home === true) return [`removes ${user.home} and all of its contents`];
-    return facts.lacksHome ? [] : [`keeps ${user.home}`];
+    const former = facts.hasFormerHome ? [`keeps ${conventionalHome(user.name)}`] : [];
+    if (planned.remove_home === true) return [`removes ${user.home} and all of its contents`, ...former];
+    return facts.lacksHome ? former : [`keeps ${user.home}`, ...former];
   }
   const { uid, gid, home } = diffUserFields(planned, facts);
   const group = definiteValue(planned.group);

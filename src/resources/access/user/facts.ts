@@ -7,6 +7,7 @@ import {
   type AccountDatabase,
   buildAccountsScript,
   buildSectionsScript,
+  conventionalHome,
   definiteValue,
   type FactQuery,
   type FollowUpHooks,
@@ -17,6 +18,7 @@ import {
   parseAccounts,
   parseSections,
   raw,
+  type Script,
   script,
   tidy,
   type User,
@@ -58,6 +60,8 @@ export interface UserFacts {
   readonly process?: string;
   /** Whether the home directory is missing. It is only checked together with {@link process}. */
   readonly lacksHome?: boolean;
+  /** Whether the user also owns `/home/NAME`, although its home is elsewhere. It is only checked with {@link process}. */
+  readonly hasFormerHome?: boolean;
   /**
    * Whether sshd runs without PAM, in which case it rejects SSH keys for locked accounts. This is only checked when a
    * plan locks the account.
@@ -150,6 +154,14 @@ function parseShadow(line: string): readonly [string, ShadowEntry] {
 }
 
 const noHomeMarker = "no home\n";
+const formerHomeMarker = "former home\n";
+
+function buildHomeQuery({ name, home, uid }: User): Script {
+  const usual = conventionalHome(name);
+  return script`[ -e ${home} ] || printf %s ${noHomeMarker}
+# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+[ ${usual} -ef ${home} ] || [ "$(stat -c %u ${usual} 2>/dev/null)" != ${uid} ] || printf %s ${formerHomeMarker}`;
+}
 
 /**
  * Looks for a running process that belongs to the user. Like usermod(8), it skips processes with a different root
@@ -163,7 +175,7 @@ const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
     if (!mayBeRemoved && !isBlockedByProcesses(settings, facts)) return undefined;
     return {
       type: "script",
-      script: script`[ -e ${facts.user.home} ] || printf %s ${noHomeMarker}
+      script: script`${buildHomeQuery(facts.user)}
 # shellcheck disable=SC2013 # Paths in /proc contain no white space.
 for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
   process=\${file%/status}
@@ -175,8 +187,15 @@ done`,
   parse({ response: { stdout }, facts }) {
     const text = stdout.toString("utf8");
     const lacksHome = text.startsWith(noHomeMarker);
-    const process = text.slice(lacksHome ? noHomeMarker.length : 0).replace(/\p{Cc}/gu, "?");
-    return { ...facts, ...(lacksHome && { lacksHome }), ...(process !== "" && { process }) };
+    const rest = text.slice(lacksHome ? noHomeMarker.length : 0);
+    const hasFormerHome = rest.startsWith(formerHomeMarker);
+    const process = rest.slice(hasFormerHome ? formerHomeMarker.length : 0).replace(/\p{Cc}/gu, "?");
+    return {
+      ...facts,
+      ...(lacksHome && { lacksHome }),
+      ...(hasFormerHome && { hasFormerHome }),
+      ...(process !== "" && { process }),
+    };
   },
 };
 
