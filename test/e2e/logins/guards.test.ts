@@ -208,6 +208,9 @@ describeLab("guards on the objects that a login needs", () => {
     const pending = { id: "0", directory: rollbackDirectory, seconds: 600 };
     const [change, undo] = [script`printf %s ${content} >${dropIn}`, script`rm ${dropIn}`];
     await sh(beginUnconfirmedChange({ ...pending, change, undo }).text);
+    expect(await planProblems("file", { path: dropIn, content })).toMatchObject([
+      { code: "unconfirmed-change" },
+    ]);
     expect(problem(await apply("file", { path: dropIn, content }))).toContain("The change was rolled back.");
     expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
   });
