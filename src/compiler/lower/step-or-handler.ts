@@ -25,7 +25,7 @@ import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildLaterEdits } from "./later-edits.ts";
 import { buildManagedPaths, type CircuitWithHostFacts } from "./managed-paths.ts";
-import { buildLaterRemovals } from "./pending-package-removals.ts";
+import { buildPackageRemovals } from "./package-removals.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,
@@ -66,6 +66,8 @@ const misplacedAdvice = {
   applied: "Conn3x computes this attribute. Remove it.",
   managed:
     "Remove this setting. Conn3x sets it automatically to the paths that other steps manage on the host.",
+  removed_earlier:
+    "Remove this setting. Conn3x sets it automatically to the list of packages that earlier steps uninstall.",
   removed_later:
     "Remove this setting. Conn3x sets it automatically to the list of packages that later steps uninstall.",
   later_edits:
@@ -127,7 +129,7 @@ export function lowerStep(
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
     }),
     forEach: buildForEach(step, setting, context),
-    body: withLogin(withCrossStepArgument(withEdits, step, scope, context), step, host, scope, context),
+    body: withLogin(withCrossStepArguments(withEdits, step, scope, context), step, host, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
   };
@@ -150,17 +152,18 @@ function buildStepCondition(
 }
 
 /**
- * Adds an argument that is derived from other steps, if one applies. This is either `managed` (the paths that `purge`
- * and `recurse` must skip) or `removed_later` (the packages that later steps remove).
+ * Adds the arguments that are derived from other steps: either `managed` (the paths that `purge` and `recurse` must
+ * skip), or `removed_earlier` and `removed_later` (the packages that other steps remove).
  */
-function withCrossStepArgument(
+function withCrossStepArguments(
   body: HclBody,
   step: StepDeclaration,
   scope: CircuitNameScope,
   context: StepCompileContext,
 ): HclBody {
-  const found = buildManagedPaths(step, scope, context) ?? buildLaterRemovals(step, scope, context.circuit);
-  return found === undefined ? body : withAttribute(body, found);
+  const managed = buildManagedPaths(step, scope, context);
+  const found = managed === undefined ? buildPackageRemovals(step, scope, context.circuit) : [managed];
+  return found.reduce((result, attribute) => withAttribute(result, attribute), body);
 }
 
 /** Builds the `for_each` of a step's resource, with one element for each host or for each pair of host and key. */

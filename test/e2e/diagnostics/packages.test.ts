@@ -3,7 +3,7 @@ import { beforeAll, describe } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { testRepositoryScript } from "../kinds/apt-test-repository.ts";
 import { unpackScript } from "../software/software-fixture.ts";
-import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+import { defineDiagnosticCases, step } from "./diagnostic-cases.ts";
 
 /** Returns the scripts that hide programs in /usr/bin and restore them. */
 const without = (programs: string) => ({
@@ -95,6 +95,11 @@ describeLab("diagnostic codes of packages", () => {
     settings: 'name = "conn3x-dmeo"',
     detail: 'Did you mean "conn3x-demo"',
   });
+  triggers("package", "absent-package-required", {
+    before: step("library", "package", 'name = "conn3x-lib"; state = "absent"'),
+    settings: 'name = "conn3x-demo"',
+    detail: "cannot install conn3x-demo without conn3x-lib",
+  });
   triggers("package", "package-management-unavailable", {
     ...withoutApt,
     settings: 'name = "tree"',
@@ -150,12 +155,11 @@ describeLab("diagnostic codes of packages", () => {
       detail: "x-lib has a hold that Conn3x did not set",
       cleanUp: withHeldLibrary.cleanUp,
     });
-    // With its default configuration, apt fails the simulation instead of changing another held package.
     triggers("package", "held-package-change", {
-      setUp: "apt-mark hold x-lib x-use1; echo 'APT::Ignore-Hold true;' >/etc/apt/apt.conf.d/holds",
+      setUp: "apt-mark hold x-lib x-use1",
       settings: 'name = "x-lib"; state = "absent"; hold = false; allow_removal = ["x-use*"]',
       detail: "would also have to change x-use1",
-      cleanUp: "apt-mark unhold x-lib x-use1; rm /etc/apt/apt.conf.d/holds",
+      cleanUp: "apt-mark unhold x-lib x-use1",
     });
     triggers("package", "unrequested-package-removal", {
       settings: 'name = "x-rival"',

@@ -13,6 +13,7 @@ const compile = (...steps: readonly string[]) => {
   const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   const output = emitHcl(configuration).get("main.circuit.tf") ?? "";
   return {
+    output,
     diagnostics: configuration.diagnostics.map(({ summary, severity }) => [severity, summary]),
     lists: [...output.matchAll(/^ *removed_later += flatten\(\[\n?([\s\S]*?)\]\)$/gm)].map(([, list]) =>
       list!.trim().replace(/\s+/g, " "),
@@ -70,6 +71,11 @@ describe("a package step", () => {
     ["file steps", ['  step "f" {\n    file {\n      path = "/a"\n      content = ""\n    }\n  }', mta]],
   ])("receives no removal list for %s", (_, steps) => {
     expect(compile(...steps).lists.slice(0, 1)).toEqual([]);
+  });
+
+  it("receives the packages that earlier steps remove in a separate list", () => {
+    const { output } = compile(packageStep("b", 'name = "a"\n      state = "absent"'), mta);
+    expect(output).toMatch(/removed_earlier += flatten\(\[\s*\["a"\]/);
   });
 
   it("rejects removed_later in the configuration", () => {

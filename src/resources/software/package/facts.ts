@@ -24,6 +24,7 @@ import {
 } from "../../framework/index.ts";
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
+import { listAbsentPackages, queryConflicts } from "./dependency-conflicts.ts";
 import { createDnfManager } from "./dnf/dnf.ts";
 import type { InstalledPackageSnapshot, PackageChange, PackageManager } from "./package-manager.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
@@ -143,7 +144,7 @@ export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> =
     return {
       type: "script",
       script: lines([
-        ...(change === undefined ? [] : [querySimulation(manager, change)]),
+        ...(change === undefined ? [] : [querySimulation(manager, change, queryConflicts(manager, change, listAbsentPackages(settings)))]),
         ...(queriedNames.length === 0
           ? []
           : [buildDetailsQuery(manager, queriedNames, isPlanRead(purpose), change)]),

@@ -161,6 +161,8 @@ export interface PackageManager {
   readonly repair?: Script;
   readonly lists: PackageListUpdater;
   readonly transaction: (change: PackageChange) => PackageTransactionScripts;
+  /** It is unset if the package manager cannot simulate installations and removals in one transaction. */
+  readonly conflictCheck?: PackageConflictCheck;
   readonly hold: (names: readonly string[]) => Script;
   readonly unhold: (names: readonly string[]) => Script;
   /**
@@ -168,6 +170,19 @@ export interface PackageManager {
    * them are removed.
    */
   readonly markManual: (names: readonly string[]) => Script;
+}
+
+/** The scripts that check whether packages can be installed while others are absent. Their arguments are shell words. */
+export interface PackageConflictCheck {
+  /** Returns a command that succeeds if a package is installed. */
+  readonly isInstalled: (name: Script) => Script;
+  /**
+   * Returns a script that succeeds only if no choice of other packages and versions satisfies both lists.
+   *
+   * @param present words of the form `NAME` or `NAME=VERSION`
+   * @param absent the names of installed or available packages
+   */
+  readonly provesConflict: (present: Script, absent: Script) => Script;
 }
 
 /**

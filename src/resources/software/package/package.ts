@@ -27,6 +27,7 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { checkAbsentDependencies } from "./dependency-conflicts.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
 import { findPackageLockout } from "./lockout.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
@@ -113,6 +114,7 @@ export const packageKind = defineStep({
   delete: deletePackages,
   removal: { keepsByDefault: true, asSettings: ({ prior }) => (isRemoval(prior) ? {} : deletedSettings) },
   import: nameImport,
+  display: { hidden: ["removed_earlier"] },
   execution: { batch: packageBatch },
 });
 
@@ -198,6 +200,7 @@ function checkChange({
   planned,
   facts,
   prior,
+  mayBeSkipped,
   context = emptyPlanContext,
 }: CheckRequest<PackageSettings, PackageFacts>): Problems {
   const { removals: plannedRemovals, hasOtherChanges: hasOtherHostChanges } = context;
@@ -220,6 +223,7 @@ function checkChange({
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,
+    ...(mayBeSkipped ? [] : checkAbsentDependencies(planned, simulation)),
     // If a package does not exist, the dry run cannot succeed, so skip checking its effects on other packages.
     ...(unknown.length > 0
       ? []

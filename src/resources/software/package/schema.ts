@@ -121,6 +121,15 @@ export const packageSettings = {
       'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that are removed by other package steps in the circuit. Defaults to an empty list.',
     check: checkPatterns,
   }),
+  removed_earlier: stringList({
+    optional: true,
+    hostEffect: false,
+    permissionOnly: true,
+    description:
+      "The names of the packages that are removed by earlier steps in the circuit. The plan fails if this step cannot install its packages without one of them. Conn3x sets this value automatically when it compiles the circuit.",
+    // Never show a diff for this attribute, because changing it does not affect the host.
+    equivalent: () => true,
+  }),
   removed_later: stringList({
     optional: true,
     hostEffect: false,

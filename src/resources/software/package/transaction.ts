@@ -33,6 +33,8 @@ export type PackageDryRunResult = {
    * Available packages with similar names, for "did you mean" suggestions. They are only listed if the dry run failed.
    */
   readonly similar?: readonly string[];
+  /** The packages that rule out the change, if there are any. See `queryConflicts`. */
+  readonly conflicts?: readonly string[];
 } & ({ readonly effects: readonly PackageSideEffect[] } | { readonly impossible: string });
 
 /**
@@ -92,10 +94,13 @@ BEGIN { split(names, wanted, " ") }
 /**
  * Returns a script that simulates a change and prints its side effects. It neither writes to the host nor waits for the
  * lock. It sets `c3x_possible` to `y` if the simulation succeeds, and to an empty string otherwise.
+ *
+ * @param checkConflicts a script that runs after a successful simulation, and can read its output from `$c3x_list`
  */
 export const querySimulation = (
   manager: PackageManager,
   change: PackageChange,
+  checkConflicts: Script = raw(":"),
 ): Script => script`echo simulation
 printf 'of\t%s\n' ${change.packages.map(({ name }) => name)}
 (
@@ -104,6 +109,7 @@ ${simulationFunctions(manager, change)}
 c3x_plans=yes
 c3x_list=$(c3x_simulate 2>&1) || { printf '%s\n' "$c3x_list" | sed 's/^/impossible	/'; ${listSimilar(manager, change)}; exit 1; }
 printf '%s\n' "$c3x_list" | c3x_others
+${checkConflicts}
 ) && c3x_possible=y || c3x_possible=
 echo simulated`;
 
@@ -123,7 +129,8 @@ export function parseSimulation(output: string): PackageDryRunResult {
   const [of, similar] = [names("of"), names("similar").sort()];
   if (errors.length > 0)
     return { of, impossible: errors.join("\n").trim(), ...(similar.length > 0 && { similar }) };
-  return { of, effects: rows.flatMap(parseEffect) };
+  const conflicts = names("conflict");
+  return { of, effects: rows.flatMap(parseEffect), ...(conflicts.length > 0 && { conflicts }) };
 }
 
 function parseEffect([

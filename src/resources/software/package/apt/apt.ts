@@ -8,6 +8,7 @@
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import type {
   PackageChange,
+  PackageConflictCheck,
   PackageListUpdater,
   PackageManager,
   PackageSpec,
@@ -51,11 +52,32 @@ const lists: PackageListUpdater = {
   ),
 };
 
+const listHolds = raw('"\n$(apt-mark showhold)\n"');
+
+const ignoreHolds = raw(" --ignore-hold --allow-change-held-packages");
+
+/**
+ * Repeats a failed dry run without regard to holds. apt only reports broken packages if a held package depends on one
+ * that is removed, whereas the second run names the held package.
+ */
+const orIgnoringHolds = (dryRun: (options: Script) => Script, options: Script): Script =>
+  script`${dryRun(options)} 2>/dev/null || { c3x_holds=${listHolds}; ${dryRun(ignoreHolds)}; }`;
+
+const conflictCheck: PackageConflictCheck = {
+  isInstalled: (name) => script`dpkg-query -W -f '\${db:Status-Status}\n' -- ${name} 2>/dev/null | grep -qx installed`,
+  // In an installation, a trailing `-` requires the package to be absent (apt-get(8)).
+  provesConflict: (present, absent) => script`set --
+for p in ${absent}; do set -- "$@" "$p-"; done
+c3x_read_only apt-get -s -q -y${ignoreHolds} --allow-downgrades install -- ${present} "$@" 2>&1 |
+  grep -q 'have unmet dependencies'`,
+};
+
 function buildTransaction({ verb, packages, overridesHold }: PackageChange): PackageTransactionScripts {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const flags = raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`);
   const names = packages.map(({ name }) => name);
+  const dryRun = (options: Script) => script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;
   return {
     ...(verb === "install" ? { checkNames: checkPackageNames(names) } : {}),
     ...(verb === "install" &&
@@ -68,8 +90,8 @@ function buildTransaction({ verb, packages, overridesHold }: PackageChange): Pac
       }),
     // apt normally refuses to change held packages. `--allow-change-held-packages` disables that protection, so in that
     // case list the held packages and let the dry run check them.
-    simulate: script`c3x_holds=${overridesHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
-c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
+    simulate: script`c3x_holds=${overridesHold ? listHolds : raw("")}
+${verb === "install" ? dryRun(flags) : orIgnoringHolds(dryRun, flags)} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     apply: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi
 c3x_apt "$@"${flags} ${verb} -- ${words}`,
@@ -122,6 +144,7 @@ export const apt: PackageManager = {
   repair,
   lists,
   transaction: buildTransaction,
+  conflictCheck,
   hold,
   unhold,
   markManual,

@@ -1,8 +1,8 @@
 /**
- * @module Builds the list of packages that later steps remove. Removing a package may also remove the packages that
- * depend on it, which is allowed if a later step would remove them anyway.
- * The list is built at compile time because the provider receives only one step at a time. A later step is left out if
- * it refers to values that are not available to the earlier step. The user must then list those packages explicitly.
+ * @module Builds the lists of packages that the other steps of a circuit remove. A step may remove such a package as a
+ * side effect, and must not install a package that depends on it.
+ * The lists are built at compile time because the provider receives only one step at a time. A step is left out if it
+ * refers to values that are not available to the step that receives the list.
  */
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -12,33 +12,37 @@ import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
-const settingName = "removed_later";
-
 const nameVariable = "conn3x_name";
 
 const removedStates: readonly unknown[] = ["absent", "purged"];
 
 /**
- * Builds a package step's `removed_later` argument, which lists the packages that later steps remove.
+ * Builds a package step's `removed_earlier` and `removed_later` arguments, which list the packages that other steps
+ * remove. An argument is omitted if the resource type lacks it, or if no such step exists.
  *
  * @param scope the scope of the step's own settings
- * @returns undefined if the resource type has no such argument or no later step removes packages
  */
-export function buildLaterRemovals(
+export function buildPackageRemovals(
   step: StepDeclaration,
   scope: CircuitNameScope,
-  circuit: CircuitDeclaration,
-): Attribute | undefined {
-  if (step.kind?.schema.attributes[settingName] === undefined || step.settings === undefined)
-    return undefined;
+  { steps }: CircuitDeclaration,
+): readonly Attribute[] {
+  if (!hasRemovalLists(step) || step.settings === undefined) return [];
   const build = buildAt(step.settings);
-  const from = circuit.steps.indexOf(step) + (step.forEach === undefined ? 1 : 0);
-  const lists = circuit.steps
-    .slice(from)
-    .flatMap((other) => (other.runOn === undefined ? (buildRemovedNames(other, scope, build) ?? []) : []));
-  if (lists.length === 0) return undefined;
-  return build.attribute(settingName, build.call("flatten", build.tuple(lists)));
+  const index = steps.indexOf(step);
+  const others = {
+    removed_earlier: steps.slice(0, index),
+    removed_later: steps.slice(step.forEach === undefined ? index + 1 : index),
+  };
+  return Object.entries(others).flatMap(([name, candidates]) => {
+    const lists = candidates.flatMap((other) =>
+      other.runOn === undefined ? (buildRemovedNames(other, scope, build) ?? []) : [],
+    );
+    return lists.length === 0 ? [] : build.attribute(name, build.call("flatten", build.tuple(lists)));
+  });
 }
+
+const hasRemovalLists = ({ kind }: StepDeclaration): boolean => kind?.schema.attributes.removed_later !== undefined;
 
 const findArgument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
   settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
@@ -53,7 +57,7 @@ function buildRemovedNames(
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
 ): Expression | undefined {
-  const state = other.kind?.schema.attributes[settingName] && findArgument(other, "state");
+  const state = hasRemovalLists(other) ? findArgument(other, "state") : undefined;
   if (state === undefined) return undefined;
   const text = literalString(state);
   if (text !== undefined && !removedStates.includes(text)) return undefined;
