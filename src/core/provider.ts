@@ -126,6 +126,8 @@ export interface PlanRequest {
  */
 export type ProblemCause =
   | { readonly type: "unknown" }
+  /** The packages that the step involves. */
+  | { readonly type: "software" }
   | {
       readonly type: "paths";
       /** Whether a change to the groups of the effective user could also remove the cause. Defaults to false. */

@@ -63,7 +63,14 @@ const exists = (object: Value): boolean => !isNull(object) && getPath(object, at
  * The attributes that are excluded from the comparison, because they only control when a step runs or are derived from
  * other steps.
  */
-const bookkeepingAttributes = ["triggers", "when", "managed", "removed_earlier", "removed_later", "later_edits"];
+const bookkeepingAttributes = [
+  "triggers",
+  "when",
+  "managed",
+  "removed_earlier",
+  "removed_later",
+  "later_edits",
+];
 
 /** The computed checksum attributes. A difference in one of them means that the local `source` file has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];

@@ -42,7 +42,8 @@ export function buildPackageRemovals(
   });
 }
 
-const hasRemovalLists = ({ kind }: StepDeclaration): boolean => kind?.schema.attributes.removed_later !== undefined;
+const hasRemovalLists = ({ kind }: StepDeclaration): boolean =>
+  kind?.schema.attributes.removed_later !== undefined;
 
 const findArgument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
   settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)

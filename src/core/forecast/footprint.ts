@@ -14,6 +14,12 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { getPathClaims, type PathRequirement } from "../objects/path-conflicts.ts";
 import type { ProblemCause } from "../provider.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import {
+  getSoftwareFootprint,
+  mayShareSoftware,
+  packageDatabases,
+  type SoftwareFootprint,
+} from "./software-footprint.ts";
 
 /** The part of a host that one object of a step consists of or depends on. */
 export interface Footprint {
@@ -23,6 +29,8 @@ export interface Footprint {
   readonly reach: Reach | undefined;
   /** The absolute paths, both as configured and with symbolic links resolved. */
   readonly paths: readonly string[];
+  /** Limits the effect on packages of a step that can change anything else. */
+  readonly software?: SoftwareFootprint | undefined;
   /** The users and groups that the step creates. */
   readonly accounts: readonly string[];
   /** The step's requirements for the paths that it manages. The list is empty if `reach` is undefined. */
@@ -47,12 +55,14 @@ const accountSources = [
  * Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed.
  *
  * @param isRemoval whether the object is being removed. Emptying a directory does not affect the source of its files.
+ * @param involved see `Decision.involves`. It is undefined for a removal.
  */
 export function getFootprint(
   type: string,
   object: Value,
   realNames: RealNames | undefined,
   isRemoval = false,
+  involved?: readonly string[],
 ): Footprint {
   const kind = kinds.get(type);
   const fields = getFields(object);
@@ -66,6 +76,8 @@ export function getFootprint(
   if (hasUnknownPath) return unlimited;
   if (kind.reach === "containers")
     return { ...unlimited, reach: kind.reach, objects: kind.claims?.(plainObject(object), realNames) ?? [] };
+  if (kind.reach === "software" || kind.reach === "configuration")
+    return { ...unlimited, software: getSoftwareFootprint(kind, String(fields!.get("id")!.data), involved) };
   const claims = getPathClaims({
     type: { name: type, schema: kind.schema },
     planned: object,
@@ -132,6 +144,11 @@ function mayRepair(change: Footprint, isRemoval: boolean, step: Footprint, aspec
 
 type PathAspect = Extract<ProblemCause, { type: "paths" }>["aspect"];
 
+function mayAffectSoftware(change: Footprint, step: SoftwareFootprint): boolean {
+  if (change.software !== undefined) return mayShareSoftware(change.software, step);
+  return change.reach === undefined || mayOverlap(change.paths, packageDatabases);
+}
+
 /**
  * Checks whether a change on the same host can affect the given aspect of a later step.
  *
@@ -143,6 +160,8 @@ export function mayAffect(
   cause: ProblemCause,
   isRemoval: boolean,
 ): boolean {
+  if (step.software?.names.length && (cause.type === "paths" || cause.type === "software"))
+    return mayAffectSoftware(change, step.software);
   if (change.reach === undefined) return true;
   if (change.reach === "containers") return cause.type !== "objects" || managesAny(change, cause.keys);
   if (cause.type === "account")

@@ -102,6 +102,13 @@ const pathErrorCodes: ReadonlySet<string> = new Set([
   "tree-change-blocked",
 ]);
 
+/** The codes of the errors that depend only on the packages that their step involves. */
+const softwareErrorCodes: ReadonlySet<string> = new Set([
+  "held-package-change",
+  "package-held",
+  "unrequested-package-removal",
+]);
+
 /** The codes of the errors that depend only on the existing users and groups. */
 const accountErrorCodes: ReadonlySet<string> = new Set(["gid-in-use", "group-in-use", "uid-in-use"]);
 
@@ -130,6 +137,7 @@ export function deferError(
   const keys = listMissingKeys(error, claims);
   if (keys.length > 0) return { error, cause: { type: "objects", keys } };
   if (accountErrorCodes.has(error.code)) return { error, cause: { type: "account" } };
+  if (softwareErrorCodes.has(error.code)) return { error, cause: { type: "software" } };
   // Whether another user than root can read a path also depends on that user's groups.
   const dependsOnGroups = found.state === "unreadable" && getEffectiveUser(login) !== "root";
   if (!pathErrorCodes.has(error.code)) return { error, cause: { type: "unknown" } };

@@ -125,3 +125,26 @@ test.for([
   const other = planChange("create", "file", { path: "/etc/motd", ssh: { address } });
   expect(rejectsCheckoutAfter(other, "git-local-changes")).toBe(isRejected);
 });
+
+/** Plans the creation of a step for a package, whose change involves the given other packages. */
+function planPackage(kind: string, name: string, involves?: readonly string[]): SequencedChange {
+  const change = planChange("create", kind, { id: name, name });
+  return { ...change, resource: name, decision: { ...change.decision, ...(involves && { involves }) } };
+}
+
+test.each<[string, boolean, SequencedChange]>([
+  ["an unrelated package", false, planPackage("package", "tree", ["libc6"])],
+  ["a package that installs it", true, planPackage("package", "demo", ["lib:amd64"])],
+  ["a package whose dry run failed", true, planPackage("package", "demo")],
+  ["a repository", false, planChange("create", "repository", { id: "one", name: "one" })],
+  ["a file", false, planChange("create", "file", { path: "/srv/x" })],
+  ["dpkg's database", true, planChange("create", "file", { path: "/var/lib/dpkg/status" })],
+  ["a command", true, planChange("create", "command", { id: "command", run: "true" })],
+])("a change to %s can affect a later package step: %s", (_, affects, earlier) => {
+  const step = { ...planPackage("package", "lib", []), predecessors: [earlier.resource] };
+  const upToDate = { ...step, decision: { ...step.decision, needsNoOperation: true as const } };
+  expect(confirmForecasts([earlier, upToDate]).idle.has(upToDate)).toBe(!affects);
+  const error = errorDiagnostic("package-held", "Package is held", "");
+  const held = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
+  expect(confirmForecasts([earlier, held]).failing.has(held)).toBe(!affects);
+});

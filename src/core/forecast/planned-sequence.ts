@@ -200,7 +200,9 @@ function mayApplyNothing(change: SequencedChange): boolean {
 const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean): Modification<C> => ({
   change,
   isRemoval,
-  footprint: getFootprint(change.type, isRemoval ? change.before : change.after, change.realNames, isRemoval),
+  footprint: isRemoval
+    ? getFootprint(change.type, change.before, change.realNames, true)
+    : getFootprint(change.type, change.after, change.realNames, false, change.decision.involves),
 });
 
 /** The modifications of a plan, indexed by host and by resource. */
@@ -228,7 +230,7 @@ class Modifications {
     if (!this.#byResource.has(change.resource))
       this.#byResource.set(change.resource, { all: new Set(), byHost: new Map() });
     const { all, byHost } = this.#byResource.get(change.resource)!;
-    const key = JSON.stringify([footprint.reach, footprint.paths, footprint.accounts]);
+    const key = JSON.stringify([footprint.reach, footprint.paths, footprint.accounts, footprint.software]);
     all.add(key);
     byHost.set(footprint.host, (byHost.get(footprint.host) ?? new Set<string>()).add(key));
   }

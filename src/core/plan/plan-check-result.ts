@@ -37,6 +37,7 @@ export interface PlanCheckResult {
   readonly needsNoOperation?: boolean;
   /** See `Decision.needsNoOperationIfShared`. */
   readonly needsNoOperationIfShared?: boolean;
+  readonly involves?: Decision["involves"];
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */
   readonly removalErrors?: readonly Diagnostic[];

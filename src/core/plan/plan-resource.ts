@@ -102,6 +102,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
         ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
         ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
         ...(besides.length === 0 ? {} : { besides }),
+        ...(checkResult.involves && { involves: checkResult.involves }),
         ...(checkResult.needsNoOperation && { needsNoOperation: true }),
         ...(checkResult.needsNoOperationIfShared && { needsNoOperationIfShared: true }),
         ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),

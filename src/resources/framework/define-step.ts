@@ -135,6 +135,8 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     otherPaths: otherPaths && ((object, facts) => otherPaths({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
     reach: occupies.reach ?? (occupies.editedFile && "paths"),
+    involves:
+      occupies.involves && ((object, facts) => occupies.involves!({ ...requests.object(object), facts })),
     removedNames: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
     container: occupies.container && ((object) => occupies.container!(requests.object(object))),

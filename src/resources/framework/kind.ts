@@ -286,6 +286,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly provides?: (object: PlainObject) => readonly string[];
   /** The part of the host that the step can change. If it is undefined, the step can change anything. */
   readonly reach?: Reach;
+  /** See `OccupancyHooks.involves`. */
+  readonly involves?: (object: PlainObject, facts: F) => readonly string[] | undefined;
   /**
    * Returns settings that have the same effect as destroying the resource, such as `state = "absent"`, so that a
    * destroy can be validated during planning. If unset, destroys are not validated.
@@ -518,5 +520,7 @@ export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "sc
  *   changes nothing.
  * - `accounts`: the account that its ID names, and the files of that account.
  * - `containers`: the containers, networks and volumes that it claims, and anything outside the container engine.
+ * - `software`: the packages that its ID lists, those that `involves` returns, and anything that is not a package.
+ * - `configuration`: anything except which packages are installed or held.
  */
-export type Reach = "paths" | "accounts" | "containers";
+export type Reach = "paths" | "accounts" | "containers" | "software" | "configuration";

@@ -117,6 +117,11 @@ export interface OccupancyHooks<S, F> {
    */
   readonly reach?: Reach;
   /**
+   * With the reach `software`, returns the other packages that the planned change modifies or that decide its outcome.
+   * Returns undefined if they are not known. Default: none.
+   */
+  readonly involves?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[] | undefined;
+  /**
    * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
    * steps are then allowed to remove those objects as a side effect.
    */

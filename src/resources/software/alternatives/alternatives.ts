@@ -58,6 +58,7 @@ export const alternativesKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "packages",
+    reach: "configuration",
     container: ({ settings }) => `${settings.name} ${settings.path}`,
     createsContainer: ({ facts }) => facts?.isRegistered === false,
     pathClaims: ({ settings }) => [...claimLinks(settings), ...claimProgram(settings)],

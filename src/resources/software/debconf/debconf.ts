@@ -55,6 +55,7 @@ export const debconfKind = defineStep({
   occupies: {
     id: { from: ["question"], format: ({ settings }) => settings.question },
     lock: () => "packages",
+    reach: "configuration",
   },
   read: {
     query: debconfFacts,

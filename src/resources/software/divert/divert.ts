@@ -139,6 +139,7 @@ export const divertKind = defineStep({
       },
     ],
     lock: () => "packages",
+    reach: "configuration",
     pathClaims: ({ settings: { path, rename } }) =>
       (rename ?? true) === true ? [{ path, movesAway: true, setting: "path" }] : [],
     claims({ settings: { path, to, rename } }) {

@@ -55,7 +55,11 @@ export const flatpakKind = defineStep({
           ),
         ]
       : [],
-  occupies: { id: { from: ["name"], format: ({ settings }) => settings.name }, lock: () => "flatpak" },
+  occupies: {
+    id: { from: ["name"], format: ({ settings }) => settings.name },
+    lock: () => "flatpak",
+    reach: "software",
+  },
   read: {
     query: flatpakFacts,
     isPresent: ({ facts }) => facts.installed.length > 0,

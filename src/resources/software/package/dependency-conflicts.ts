@@ -17,6 +17,9 @@ import { getNameSetting, isRemoval } from "./package-names.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { PackageDryRunResult } from "./transaction.ts";
 
+/** The number of dependent packages that a removal checks. Each one needs a dry run. */
+const maxCheckedDependants = 3;
+
 /** Returns the packages that the other steps of the circuit keep absent. */
 export const listAbsentPackages = (planned: Planned<PackageSettings>): readonly string[] => [
   ...new Set([...knownStrings(planned.removed_earlier), ...knownStrings(planned.removed_later)]),
@@ -27,7 +30,7 @@ export const listAbsentPackages = (planned: Planned<PackageSettings>): readonly 
  * `$c3x_list`, and starts another one only if that result gives a reason to.
  *
  * For an installation, these are the packages in `absent` that it needs. For a removal, they are the packages that the
- * dry run also removes, if they cannot all be kept.
+ * dry run also removes, and that cannot be kept.
  */
 export function queryConflicts(
   { conflictCheck }: PackageManager,
@@ -42,11 +45,9 @@ export function queryConflicts(
   printf '%s\n' "$c3x_list" | cut -f 1,2 | grep -qxF "install	$c3x_absent" || ${isInstalled(raw('"$c3x_absent"'))} || continue
   if (${provesConflict(script`${own}`, raw('"$c3x_absent"'))}); then printf 'conflict\t%s\n' "$c3x_absent"; fi
 done`
-    : script`c3x_dependants=$(printf '%s\n' "$c3x_list" | c3x_others | awk '$1 == "remove" { print $2 }')
-# shellcheck disable=SC2086 # Package names contain neither spaces nor wildcards.
-if [ -n "$c3x_dependants" ] && (${provesConflict(raw("$c3x_dependants"), script`${own}`)}); then
-  printf 'conflict\t%s\n' $c3x_dependants
-fi`;
+    : script`for c3x_dependant in $(printf '%s\n' "$c3x_list" | c3x_others | awk '$1 == "remove" && ++n <= ${String(maxCheckedDependants)} { print $2 }'); do
+  if (${provesConflict(raw('"$c3x_dependant"'), script`${own}`)}); then printf 'conflict\t%s\n' "$c3x_dependant"; fi
+done`;
 }
 
 /** Rejects an installation that needs a package which another step keeps absent, because the two would never converge. */

@@ -144,7 +144,11 @@ export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> =
     return {
       type: "script",
       script: lines([
-        ...(change === undefined ? [] : [querySimulation(manager, change, queryConflicts(manager, change, listAbsentPackages(settings)))]),
+        ...(change === undefined
+          ? []
+          : [
+              querySimulation(manager, change, queryConflicts(manager, change, listAbsentPackages(settings))),
+            ]),
         ...(queriedNames.length === 0
           ? []
           : [buildDetailsQuery(manager, queriedNames, isPlanRead(purpose), change)]),

@@ -41,6 +41,7 @@ import {
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
 import {
   checkSideEffects,
+  listInvolvedPackages,
   listRemovablePatterns,
   listRemovedPackages,
   listSideEffects,
@@ -64,6 +65,8 @@ export const packageKind = defineStep({
     id: { from: ["name", "names"], format: ({ settings }) => getPackageNames(settings).join(", ") },
     // A package manager runs one transaction at a time.
     lock: () => "packages",
+    reach: "software",
+    involves: ({ settings, facts }) => listInvolvedPackages(settings, facts),
     provides: ({ settings }) => (isRemoval(settings) ? [] : getPackageNames(settings)),
     removes: ({ settings }) => (isRemoval(settings) ? getPackageNames(settings) : []),
   },

@@ -14,7 +14,9 @@ import {
   warningDiagnostic,
   wildcardRegExp,
 } from "../../framework/index.ts";
+import type { PackageFacts } from "./facts.ts";
 import { getNameSetting, getPackageNames } from "./package-names.ts";
+import { findMatchingSimulation, findRequiredChange } from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { PackageDryRunResult, PackageSideEffect } from "./transaction.ts";
 
@@ -60,6 +62,25 @@ function describeEffect(effect: PackageSideEffect): string {
 /** Returns the packages that a change removes although the step does not name them. */
 export const listRemovedPackages = (simulation: PackageDryRunResult | undefined): readonly string[] =>
   getEffects(simulation).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
+
+/**
+ * Returns the other packages that a step changes or relies on. Returns undefined if the dry run failed, or if another
+ * choice of packages, such as a new provider of a dependency, could spare those that it removes.
+ */
+export function listInvolvedPackages(
+  planned: Planned<PackageSettings>,
+  facts: PackageFacts,
+): readonly string[] | undefined {
+  const providers = [...facts.packages.values()].flatMap((one) => one.providers);
+  if (findRequiredChange(planned, facts) === undefined) return providers;
+  const simulation = findMatchingSimulation(planned, facts);
+  if (simulation === undefined || "impossible" in simulation || facts.interrupted) return undefined;
+  const { effects, conflicts = [] } = simulation;
+  const isAvoidable = effects.some(
+    ({ action, name }) => (action === "remove" || action === "held") && !conflicts.includes(name),
+  );
+  return isAvoidable ? undefined : [...providers, ...effects.map(({ name }) => name)];
+}
 
 type AllowedPackageRemovals = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
 

@@ -42,6 +42,7 @@ export const snapKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "snap",
+    reach: "software",
     claims: ({ settings: { name, options } }) =>
       knownEntries(options).map(([option, value]) => ({
         key: [`snap:${name}`, `option:${option}`],

@@ -85,6 +85,7 @@ export const hostnameKind = defineStep({
     id: { from: [], format: () => "hostname" },
     paths: [{ pattern: path, occupies: wholeFile }],
     lock: () => path,
+    reach: "configuration",
     claims: ({ settings: { name } }) =>
       typeof name === "string" ? [{ key: ["host name:"], value: name, setting: "name" }] : [],
   },

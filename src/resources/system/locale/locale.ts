@@ -84,6 +84,7 @@ export const localeKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => listPath,
+    reach: "configuration",
     createsContainer: ({ facts }) => facts?.available === false,
     claims: ({ settings }) => claimLocale(settings),
     pathClaims: ({ settings }) => claimDefaultEntry(settings),

@@ -69,6 +69,7 @@ export const sysctlKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
     paths: [{ pattern: "/etc/sysctl.d/{file}", occupies: sharedFile }],
     lock: ({ settings }) => configPath(settings),
+    reach: "configuration",
     claims: ({ settings }) => claimAliasedValue(settings),
     pathClaims: ({ settings }) => claimAssignment(settings),
     container: ({ settings }) => configPath(settings),

@@ -55,6 +55,7 @@ export const timezoneKind = defineStep({
   occupies: {
     id: { from: [], format: () => "timezone" },
     lock: () => "/etc/localtime",
+    reach: "configuration",
     pathClaims: ({ settings: { name } }) =>
       typeof name === "string"
         ? [

@@ -64,7 +64,8 @@ const orIgnoringHolds = (dryRun: (options: Script) => Script, options: Script): 
   script`${dryRun(options)} 2>/dev/null || { c3x_holds=${listHolds}; ${dryRun(ignoreHolds)}; }`;
 
 const conflictCheck: PackageConflictCheck = {
-  isInstalled: (name) => script`dpkg-query -W -f '\${db:Status-Status}\n' -- ${name} 2>/dev/null | grep -qx installed`,
+  isInstalled: (name) =>
+    script`dpkg-query -W -f '\${db:Status-Status}\n' -- ${name} 2>/dev/null | grep -qx installed`,
   // In an installation, a trailing `-` requires the package to be absent (apt-get(8)).
   provesConflict: (present, absent) => script`set --
 for p in ${absent}; do set -- "$@" "$p-"; done
@@ -77,7 +78,8 @@ function buildTransaction({ verb, packages, overridesHold }: PackageChange): Pac
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const flags = raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`);
   const names = packages.map(({ name }) => name);
-  const dryRun = (options: Script) => script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;
+  const dryRun = (options: Script) =>
+    script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;
   return {
     ...(verb === "install" ? { checkNames: checkPackageNames(names) } : {}),
     ...(verb === "install" &&
