@@ -99,6 +99,9 @@ function coversKey(kind: string, settings: Settings, { key, before, after }: Dif
   // Missing parent directories are created with an object and removed with it.
   if (path.startsWith(`${key}/`) && [before, after].includes("absent")) return true;
   if (key.startsWith("sshd:") && path.startsWith("/etc/ssh/sshd_config")) return true;
+  // A service that is running but not enabled does not survive a reboot.
+  if (kind === "reboot" && [before, after].every((state) => state.includes("UnitFileState=disabled")))
+    return after.includes("ActiveState=inactive");
   const pattern = (footprints[kind] ?? "<path>").replace(/<(\w+)>/g, (_, name) =>
     String(settings[name] ?? "\0").replace(/[^\w/]/g, "\\$&"),
   );
