@@ -118,6 +118,17 @@ const isCreatedByLaterEdit = (scope: ProvenanceScope, { path: root, later_edits 
       (path === removeExtraSlashes(String(root)) || isCreatedDirectory(scope, String(root))),
   );
 
+/** Returns the key that records that Conn3x created the object of an identifying claim. */
+const getPartKey = (key: ClaimKey): string => `part ${serializeClaimKey(key)}`;
+
+/** Checks whether Conn3x created everything that exists below a recursive claim, such as a grant on a single table. */
+function consistsOfCreatedParts(scope: ProvenanceScope, object: PlainObject, facts: unknown): boolean {
+  const parts = scope.kind.existingParts?.(facts) ?? [];
+  const isCreated = ({ key, scope: extent }: Claim) =>
+    extent === "recursive" && parts.every((part) => getCreatedKeys(scope).has(getPartKey([...key, part])));
+  return parts.length > 0 && listOwnedClaims(scope, object).some(isCreated);
+}
+
 /** Records which objects Conn3x created for an instance, so that other instances in this run can inherit them. */
 export function recordProvenance(scope: ProvenanceScope, object: PlainObject, data: PrivateData): void {
   // The user has released these objects from Conn3x's ownership.
@@ -127,6 +138,7 @@ export function recordProvenance(scope: ProvenanceScope, object: PlainObject, da
     for (const key of keys.object) created.add(key);
     for (const claim of listOwnedClaims(scope, object))
       if (claim.scope === "recursive") created.add(getRecursiveKey(claim.key, claim.value));
+      else if (claim.identifies) created.add(getPartKey(claim.key));
   }
   for (const { item, key } of listItemKeys(scope, object))
     if (data.added?.includes(item) ?? data.existedBefore === false) created.add(key);
@@ -219,6 +231,7 @@ export function inheritProvenance(
     ...data,
     ...(isCreatedByLaterEdit(scope, desired) && { existedBefore: false }),
     ...(isCreatedByRecursiveClaim(scope, desired) && { existedBefore: false }),
+    ...(consistsOfCreatedParts(scope, desired, found.facts) && { existedBefore: false }),
     ...((isCreatedParent || keys.object.some((key) => created.has(key))) && { existedBefore: false }),
     ...(keys.container.some((key) => created.has(key)) && { holderMade: true }),
     ...(parents.length > 0 && { parents }),

@@ -124,7 +124,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   requests: HookArgumentsBuilder<S>,
 ): OptionalStepTypeFields<F, Q> {
   const { id, lock, claims, parents, members, provides, removes, displaces, createsContainer } = occupies;
-  const { pathClaims, otherPaths } = occupies;
+  const { pathClaims, existingParts, otherPaths } = occupies;
   const withDeclared = members?.withDeclared;
   return {
     id: buildIdentifier(name, settings, id, requests),
@@ -132,6 +132,7 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     claims: claims && ((object, realNames) => claims({ ...requests.object(object), realNames })),
     pathClaims: pathClaims && ((object, realNames) => pathClaims({ ...requests.object(object), realNames })),
     parents: parents && ((object, facts) => parents({ ...requests.object(object), facts })),
+    existingParts: existingParts && ((facts) => existingParts({ facts })),
     otherPaths: otherPaths && ((object, facts) => otherPaths({ ...requests.object(object), facts })),
     provides: provides && ((object) => provides(requests.object(object))),
     reach: occupies.reach ?? (occupies.editedFile && "paths"),

@@ -270,6 +270,8 @@ export interface StepKind<F, S extends Plain = string> extends ResourceTypeBase 
   readonly pathClaims?: (object: PlainObject, realNames: RealNames | undefined) => readonly PathClaim[];
   /** Returns the objects that the step creates implicitly if they are missing, such as the section of an INI key. */
   readonly parents?: (object: PlainObject, facts: F) => readonly ImplicitParent[];
+  /** Returns the last key segments of the objects that exist below the step's recursive claim. */
+  readonly existingParts?: (facts: F) => readonly string[];
   /** Returns the paths that the step uses without occupying them. `facts` is undefined if the host was not read. */
   readonly otherPaths?: (object: PlainObject, facts: F | undefined) => readonly string[];
   /** Set if the step edits part of one file, and its facts are a `TextFile`. */

@@ -85,6 +85,11 @@ export interface OccupancyHooks<S, F> {
    */
   readonly parents?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly ImplicitParent[];
   /**
+   * Returns the last key segments of the objects that exist below the step's recursive claim, such as `table:orders`. If
+   * Conn3x created all of them for other steps, it also counts as the creator of this step's object.
+   */
+  readonly existingParts?: (request: { readonly facts: F }) => readonly string[];
+  /**
    * Returns the paths that the step uses in addition to its path settings and {@link paths}, such as a file in a user's
    * home directory. The directories that Conn3x creates for any of these paths are removed with their last step.
    *

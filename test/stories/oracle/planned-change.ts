@@ -124,8 +124,8 @@ const listCreatedVolumes = ({ conn3x }: PlannedChange): readonly string[] =>
  * object because it existed before Conn3x managed it, although it was absent at first.
  */
 export function explainsLeftover(kept: PlannedChange, difference: Difference): boolean {
-  const { path, name } = kept.change.before ?? {};
-  const isObjectItself = difference.key === path || difference.key.endsWith(`:${name}`);
+  const { path, name, role } = kept.change.before ?? {};
+  const isObjectItself = difference.key === path || difference.key.endsWith(`:${name ?? role}`);
   const isWrongReason =
     kept.conn3x.keeps === "there_before" && isObjectItself && difference.before === "absent";
   return covers(kept, difference) && !isWrongReason;

@@ -27,6 +27,13 @@ export interface GrantObjectTypeDefinition {
    */
   readonly names?: (grant: GrantObjectSelector) => string;
   /**
+   * Returns a query that lists the covered objects on which a role has privileges, as claim key segments such as
+   * `table:orders`. It is only defined for grants on all tables or sequences.
+   *
+   * @param grantee an SQL expression for the OID of the role
+   */
+  readonly parts?: (grant: GrantObjectSelector, grantee: string) => string;
+  /**
    * Returns a query for the `acl`, `owner`, `creator` and `target` of the default privileges that apply in every schema,
    * including the built-in EXECUTE for PUBLIC. It is only defined for grants on future objects.
    */
@@ -60,11 +67,15 @@ function relationTargets(
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${buildSchemaOidQuery(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
   return {
-    all: catalogueTarget(aclType, "rel", target, (grant) =>
-      [from(grant), ...(grant.excluded ?? []).map((name) => `relname <> ${quoteLiteral(name)}`)].join(
-        " AND ",
+    all: {
+      ...catalogueTarget(aclType, "rel", target, (grant) =>
+        [from(grant), ...(grant.excluded ?? []).map((name) => `relname <> ${quoteLiteral(name)}`)].join(
+          " AND ",
+        ),
       ),
-    ),
+      parts: (grant, grantee) =>
+        `SELECT '${keyword.toLowerCase()}:' || relname FROM ${from(grant)} AND relowner <> ${grantee} AND ${grantee} IN (SELECT grantee FROM aclexplode(relacl) WHERE grantor = relowner)`,
+    },
     one: {
       ...catalogueTarget(
         aclType,

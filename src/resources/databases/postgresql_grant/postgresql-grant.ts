@@ -59,6 +59,8 @@ interface GrantFacts extends PostgresqlServerFacts {
    * entries are listed only once.
    */
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
+  /** The tables or sequences on which the role has privileges, as claim key segments. It is set for a grant on all of them. */
+  readonly parts?: readonly string[];
   /** The role's default privileges for the whole database. PostgreSQL adds them to the defaults of each schema. */
   readonly inherited?: readonly string[];
   /** The privileges that this server version supports for the selected type of object. */
@@ -101,6 +103,7 @@ export const postgresqlGrantKind = defineStep({
   occupies: {
     id: createServerIdHooks<GrantSettings>(identity, formatGrantId),
     claims: ({ settings, realNames }) => claimGrant(settings, realNames),
+    existingParts: ({ facts }) => facts.parts ?? [],
     lock: postgresqlLock,
   },
   read: {
@@ -157,7 +160,7 @@ const buildInheritedClause = (grant: GrantIdentity, defaults: string): string =>
   `FROM (${defaults}) defaults, aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantee <> owner`;
 
 function buildGrantQuery(grant: GrantIdentity): string {
-  const { aclType, names, objects, databaseDefaults } = targets[grant.on];
+  const { aclType, names, objects, parts, databaseDefaults } = targets[grant.on];
   // Only count privileges that the object's owner granted. Those are the ones that a superuser's GRANT and REVOKE
   // affect, because PostgreSQL runs them on behalf of the owner.
   const privileges = (condition: string) =>
@@ -167,6 +170,7 @@ function buildGrantQuery(grant: GrantIdentity): string {
     grant.database,
     selectJson({
       holdings: `ARRAY(SELECT DISTINCT ${holding} ${buildFromClause(grant)} ORDER BY 1)`,
+      ...(parts && { parts: `ARRAY(${parts(grant, granteeOid(grant))})` }),
       ...(databaseDefaults && {
         inherited: `ARRAY(SELECT privilege_type ${buildInheritedClause(grant, databaseDefaults(grant))} ORDER BY 1)`,
       }),
