@@ -54,8 +54,8 @@ const volumes: Theme = {
   disks: ["a", "b"],
   prepare: String.raw`printf '%s=0\n' global/activation global/use_aio backup/backup backup/archive >/etc/lvm/lvm.conf`,
   restore: "wipefs -af /dev/lab/*",
-  probe: `vgs --noheadings -o vg_name,pv_name | sed 's/^ */lvm:/'
-lvs --noheadings -o vg_name,lv_name,lv_size | sed 's/^ */lvm:/'`,
+  probe: `vgs --noheadings --separator ' ' -o vg_name,pv_name | sed 's/^ */lvm:/'
+lvs --noheadings --separator ' ' -o vg_name,lv_name,lv_size | sed 's/^ */lvm:/'`,
   templates: [
     [
       "lvm",
