@@ -137,14 +137,14 @@ export async function planResource(context: ProviderContext, request: PlanReques
   }
 }
 
-/** Completes the plan of a new or newly enabled instance from another instance that manages the same object. */
+/** Completes the plan of a new, replaced or newly enabled instance from another instance that manages the same object. */
 function withInheritedValues(
   context: ProviderContext,
   kind: Kind,
   { prior, config, mayInherit }: PlanRequest,
   outcome: PlannedValuesAndAction,
 ): PlannedValuesAndAction {
-  const isNew = isNull(prior) || wasSkipped(getFields(prior));
+  const isNew = isNull(prior) || wasSkipped(getFields(prior)) || outcome.decision.action === "replace";
   if (!mayInherit || !isNew || !isWhollyKnown(config)) return outcome;
   return { ...outcome, planned: inheritComputedValues(context, kind, outcome.planned) };
 }
