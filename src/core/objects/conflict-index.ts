@@ -15,6 +15,7 @@ import { findEntryConflicts } from "../claims/entry-conflicts.ts";
 import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
+import { findEmptyDirectoryConflicts } from "./empty-directory-conflicts.ts";
 import { findMovedFileConflicts } from "./moved-file-conflicts.ts";
 import { findObjectConflicts, getIdentities } from "./object-identity.ts";
 import { findOverrideConflicts } from "./override-conflicts.ts";
@@ -146,6 +147,7 @@ export function findConflicts(
   return direct.length > 0
     ? direct
     : [
+        ...findEmptyDirectoryConflicts(claims),
         ...findClaimConflicts(instances),
         ...findEditConflicts(instances),
         ...findEntryConflicts(claims),

@@ -190,6 +190,8 @@ export interface Occupant<N extends string = string> {
    * another step purges a parent directory.
    */
   readonly fills?: boolean;
+  /** Whether the step can only create its object if the directory is empty or absent. */
+  readonly startsEmpty?: boolean;
   /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
   readonly whole?: { readonly text?: Uint8Array };
   /**

@@ -59,6 +59,20 @@ describeLab("conflicts with delivered files", () => {
     await converge(directory);
   });
 
+  test("rejects a step that creates a file in the directory of a later clone", {
+    tags: ["exhaustive"],
+  }, async () => {
+    const root = "/srv/occupied";
+    const { directory } = createCircuitFixture(
+      lab,
+      `step "early" {\n${rivals.neighbour(root)}\n}\nstep "deliver" {\n${deliverers.git(root)}\n}`,
+    );
+    await publish(lab.hosts[0]!, directory, root, "a=1\n");
+    expect((await runInProcess(directory, "plan")).diagnostics).toMatchObject([
+      { code: "conflicting-path-types", detail: expect.stringContaining("Change the order") },
+    ]);
+  });
+
   test.for([
     ["0640", "rw", ["conflicting-path-attributes"]],
     ["0660", "rw", []],

@@ -38,6 +38,7 @@ export const gitSettings = {
       fileType: "directory",
       followsLinks: true,
       fills: true,
+      startsEmpty: true,
       delivers: ["path"],
       restores: "modified",
     })),

@@ -1,0 +1,48 @@
+/** @module Detects steps that put something into a directory before a step that needs it empty, such as a first clone. */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatEndpoint } from "../../host/login/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { at } from "../../values/path.ts";
+import { getDeliveredName } from "../../values/schema/file-roles.ts";
+import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
+import { describeInstance, diagnosticLocation, type PlannedInstance } from "./planned-instance.ts";
+
+/**
+ * Returns an error for each new object whose directory an earlier step of the same run fills. If the directory is
+ * already occupied, the step reports that itself.
+ */
+export const findEmptyDirectoryConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
+  claims
+    .filter(({ startsEmpty, instance }) => startsEmpty && createsObject(instance))
+    .flatMap((directory) => {
+      const earlier = claims.find((other) => createsEntryBefore(other, directory));
+      return earlier === undefined ? [] : [occupiedDirectoryError(earlier, directory)];
+    });
+
+function createsObject({ decision, existing }: PlannedInstance): boolean {
+  if (decision === undefined || decision.found !== undefined) return false;
+  const isEnabled = existing !== undefined && wasSkipped(getFields(existing.object));
+  return decision.action === "create" || decision.action === "replace" || isEnabled;
+}
+
+function createsEntryBefore(other: PathRequirement, { host, path, instance }: PathRequirement): boolean {
+  const name = other.host === host ? getDeliveredName(path, other.path) : undefined;
+  if (name === undefined || !["file", "directory", "link"].includes(other.fileType)) return false;
+  // A step of the same kind shares the object.
+  if (name === "" && (!other.fills || other.instance.type.name === instance.type.name)) return false;
+  if (name !== "" && other.amends !== undefined && knownSetting(other.instance.planned, "create") !== true)
+    return false;
+  const address = other.instance.loaded?.resource.address;
+  return address !== undefined && instance.loaded?.allPredecessors.includes(address) === true;
+}
+
+function occupiedDirectoryError(earlier: PathRequirement, directory: PathRequirement): Diagnostic {
+  const path = [earlier, directory].some(hasSensitivePath) ? "its directory" : directory.written;
+  return errorDiagnostic(
+    "conflicting-path-types",
+    "Conflicting path types",
+    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} requires ${path} to be empty or absent at first, but ${describeInstance(earlier.instance)} creates an entry in it earlier. Change the order of the two steps.`,
+    { ...diagnosticLocation(directory.instance), attribute: at(directory.setting) },
+  );
+}
