@@ -16,11 +16,11 @@ import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { type ProviderSshSettings, resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
-import type { ObjectPeer } from "./objects/object-peers.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
+import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
 
 /** The state that all calls to one provider share. */

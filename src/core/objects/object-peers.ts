@@ -14,15 +14,8 @@ import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
+import type { ObjectPeer } from "../stored/object-peer.ts";
 import { decodePrivate } from "../stored/private-data.ts";
-
-/** The latest known state of any instance that manages an object. */
-export interface ObjectPeer {
-  readonly state: Value;
-  readonly private: Uint8Array;
-  /** Whether this run has applied the instance. Its records then replace those of all other instances. */
-  readonly isApplied: boolean;
-}
 
 const listInheritable = memoize((schema: ResourceSchema) =>
   attributeEntries(schema).flatMap(([name, { inheritedIfEqual }]) =>

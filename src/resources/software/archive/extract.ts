@@ -5,7 +5,17 @@
  * before extraction.
  */
 
-import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
+import {
+  compileFnmatch,
+  type Desired,
+  definiteValue,
+  knownStrings,
+  lines,
+  type Planned,
+  raw,
+  type Script,
+  script,
+} from "../../framework/index.ts";
 import refuseExternalLinksScript from "./refuse-external-links.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import unpackScript from "./unpack.sh";
@@ -68,4 +78,23 @@ export function extract(desired: Desired<ArchiveSettings>): Script {
       `[ -n "$(ls -A tree)" ] || c3x_fail 'no files are left to extract. Check strip, include and exclude.'`,
     ),
   ]);
+}
+
+/** Applies `strip`, `include` and `exclude` to the entries of an archive as {@link extract} does, and omits directories. */
+export function selectExtractedFiles(
+  settings: Pick<Planned<ArchiveSettings>, "strip" | "include" | "exclude">,
+  entries: readonly string[],
+): readonly string[] {
+  const compile = (patterns: readonly string[]) =>
+    patterns.flatMap((pattern) => [compileFnmatch(pattern), compileFnmatch(`${pattern}/*`)]);
+  const [include, exclude] = [
+    compile(knownStrings(settings.include)),
+    compile(knownStrings(settings.exclude)),
+  ];
+  return entries
+    .filter((entry) => !entry.endsWith("/"))
+    .map((entry) => entry.split("/").filter((part) => part !== "" && part !== "."))
+    .map((parts) => parts.slice(definiteValue(settings.strip) ?? 0).join("/"))
+    .filter((name) => name !== "" && !exclude.some((matches) => matches(name)))
+    .filter((name) => include.length === 0 || include.some((matches) => matches(name)));
 }

@@ -1,10 +1,8 @@
 /** @module Lists the files that an `archive` step delivers, without extracting them. */
 import {
-  compileFnmatch,
   definiteValue,
   type FileListing,
   hasUnknown,
-  knownStrings,
   type Planned,
   programCheckFunctions,
   raw,
@@ -12,6 +10,7 @@ import {
   walkFunctions,
 } from "../../framework/index.ts";
 import { verifyChecksum } from "../download/fetch.ts";
+import { selectExtractedFiles } from "./extract.ts";
 import { requireTrustedSource } from "./install.ts";
 import { type ArchiveFacts, parseEntryRule } from "./manifest.ts";
 import type { ArchiveSettings } from "./schema.ts";
@@ -48,23 +47,4 @@ export LC_ALL=C.UTF-8
 if [ "$(od -An -tx1 -N2 "$archive" | tr -d ' \n')" = 504b ]; then unzip -Z -1 "$archive"; else tar -tf "$archive"; fi`,
     select: (entries) => selectExtractedFiles(settings, entries),
   };
-}
-
-/** Applies `strip`, `include` and `exclude` to the entries of an archive as `extract.ts` does, and omits directories. */
-export function selectExtractedFiles(
-  settings: Pick<Planned<ArchiveSettings>, "strip" | "include" | "exclude">,
-  entries: readonly string[],
-): readonly string[] {
-  const compile = (patterns: readonly string[]) =>
-    patterns.flatMap((pattern) => [compileFnmatch(pattern), compileFnmatch(`${pattern}/*`)]);
-  const [include, exclude] = [
-    compile(knownStrings(settings.include)),
-    compile(knownStrings(settings.exclude)),
-  ];
-  return entries
-    .filter((entry) => !entry.endsWith("/"))
-    .map((entry) => entry.split("/").filter((part) => part !== "" && part !== "."))
-    .map((parts) => parts.slice(definiteValue(settings.strip) ?? 0).join("/"))
-    .filter((name) => name !== "" && !exclude.some((matches) => matches(name)))
-    .filter((name) => include.length === 0 || include.some((matches) => matches(name)));
 }

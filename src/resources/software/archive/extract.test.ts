@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { selectExtractedFiles } from "./list-files.ts";
+import { selectExtractedFiles } from "./extract.ts";
 
 const entries = ["./", "./app-1/", "./app-1/app.conf", "./app-1/doc/", "./app-1/doc/a.md", "app-1//bin/run"];
 const unset = { strip: null, include: null, exclude: null };
