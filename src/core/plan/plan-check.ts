@@ -130,7 +130,10 @@ export async function checkPlan(
       withholdContents(
         kind,
         kind.planCheck?.(object, found, {
-          ...(stored && { prior: stored }),
+          ...(stored && {
+            prior: stored,
+            createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
+          }),
           changes,
           removals: removals,
           hasOtherChanges,

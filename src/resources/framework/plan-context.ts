@@ -68,6 +68,8 @@ export interface PlanContext {
    * explicitly.
    */
   readonly prior?: PlainObject;
+  /** Whether Conn3x created the container of the prior object. See `OccupancyHooks.container`. */
+  readonly createdPriorContainer?: boolean;
   /** The edits to the configuration since the last apply. Unlike `prior`, their old values do not include drift. */
   readonly changes?: readonly SettingChange[];
   readonly removals: PlannedRemovals;

@@ -24,6 +24,10 @@ describeLab("diagnostic codes of packages", () => {
     settings: 'name = "pager"; path = "/bin/cat"',
     detail: "/bin/cat is not a registered alternative for pager",
   });
+  triggers("alternatives", "alternatives-link-in-use", {
+    settings: 'name = "viewer"; path = "/bin/cat"; link = "/usr/bin/pager"',
+    detail: 'is the link of the alternatives group "pager"',
+  });
   triggers("alternatives", "file-not-found", {
     settings: 'name = "pager"; path = "/bin/mroe"; link = "/usr/bin/pager"',
     detail: "The program /bin/mroe does not exist",

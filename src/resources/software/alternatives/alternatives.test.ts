@@ -54,6 +54,24 @@ test("states the priority of a program that stays registered after the deletion"
   expect(kind.describeRemoval!(prior, facts, true)).toEqual([]);
 });
 
+test.each([
+  [false, [{ code: "alternatives-link-in-use" }]],
+  [true, []],
+])("lets a renamed group keep its link only if the step registered the old one: %s", (created, errors) => {
+  const output = encodeResponse(
+    { owner: name, owner_group: ["manual", "/usr/bin/editor", "", "/bin/nano", "40", ""] },
+    { "program update-alternatives": "" },
+  );
+  const [planned, found] = withHostOutput(kind, output).read({
+    name: "new",
+    path: "/bin/nano",
+    link: "/usr/bin/editor",
+  });
+  const context = { prior: { ...planned, name }, createdPriorContainer: created };
+  const run = { removals: { named: new Set<string>() }, hasOtherChanges: false };
+  expect(kind.planCheck!(planned, found, { ...context, ...run })).toMatchObject(errors);
+});
+
 test("reports automatic mode as drift of a selection that Conn3x made", () => {
   const automatic = withHostOutput(
     kind,

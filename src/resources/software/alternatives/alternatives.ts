@@ -15,15 +15,18 @@ import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import {
   type ApplyRequest,
+  type CheckRequest,
   type DeleteRequest,
   type Desired,
   defineStep,
   definiteValue,
   didYouMean,
   errorAt,
+  excerpt,
   knownEntries,
   lines,
   listOldValues,
+  markBlocking,
   missingProgramError,
   nameImport,
   type Operation,
@@ -73,6 +76,7 @@ export const alternativesKind = defineStep({
   },
   preconditions: checkCandidate,
   plan: {
+    check: checkLinkIsFree,
     sideEffects: ({ planned, changes, facts }) => ({
       text: listOldValues(changes, "path").flatMap((path) =>
         describeKeptCandidate(path, facts).map((kept) =>
@@ -86,6 +90,7 @@ export const alternativesKind = defineStep({
   apply: selectAlternative,
   delete: restoreAutomaticMode,
   removal: {
+    forecast: true,
     describe: ({ prior: { path, link }, facts, createdContainer: wasRegistered }) =>
       path === null || (wasRegistered && link !== null) ? [] : describeKeptCandidate(path, facts),
   },
@@ -123,6 +128,25 @@ function readValues({
     priority: settings.priority === null ? null : candidate?.priority,
     followers: settings.followers === null ? null : candidate?.followers,
   };
+}
+
+/** Rejects a new group whose link belongs to another group, which update-alternatives(1) does not allow. */
+function checkLinkIsFree({
+  planned: { link },
+  facts: { linkOwner },
+  prior,
+  context,
+}: CheckRequest<AlternativesSettings, AlternativesFacts>): Problems {
+  if (linkOwner === undefined || linkOwner.link !== link) return [];
+  const error = errorAt(
+    "link",
+    "alternatives-link-in-use",
+    "Link belongs to another alternatives group",
+    `${link} is the link of the alternatives group "${excerpt(linkOwner.name)}". Set "name" to that group, or choose another link.`,
+  );
+  if (prior?.name !== linkOwner.name) return [error];
+  // Changing the name deletes the old group only if the step registered its only alternative.
+  return context?.createdPriorContainer && linkOwner.candidates.size === 1 ? [] : [markBlocking(error)];
 }
 
 function checkCandidate({

@@ -29,6 +29,8 @@ export interface AlternativesFacts {
   readonly isRegistered: boolean;
   /** Whether nothing exists at the configured path. */
   readonly isMissing: boolean;
+  /** The other group that the configured link belongs to. It is only read while the configured group does not exist. */
+  readonly linkOwner: (AlternativesGroup & { readonly name: string }) | undefined;
   /**
    * The names of all alternatives groups on the host, for "did you mean" suggestions. The list is empty if the
    * configured group exists.
@@ -36,20 +38,25 @@ export interface AlternativesFacts {
   readonly names: readonly string[];
 }
 
-export type AlternativesQueryKey = readonly [name: string, path: string];
+export type AlternativesQueryKey = readonly [name: string, path: string, link: string];
 
 export const alternativesFacts: FactQuery<
   AlternativesFacts,
   AlternativesQueryKey,
   Planned<AlternativesSettings>
 > = {
-  subject: ({ name, path }) => [name, definiteValue(path) ?? ""],
+  subject: ({ name, path, link }) => [name, definiteValue(path) ?? "", definiteValue(link) ?? ""],
   buildScript: (subjects) =>
     buildRecordsScript(
       [
         ...subjects.map(
-          ([name, path]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi
-[ -e ${path} ] || c3x_section missing`,
+          ([
+            name,
+            path,
+            link,
+          ]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi
+[ -e ${path} ] || c3x_section missing
+c3x_link_owner ${name} ${link}`,
         ),
         script`c3x_programs update-alternatives
 [ $# -eq 0 ] || c3x_section targets "$(readlink -- "$@" 2>/dev/null || for f do readlink "$f"; done)"`,
@@ -70,6 +77,9 @@ set --`,
         selected: record.has("linked") ? targets.shift() : undefined,
         isRegistered: group?.candidates.has(path) ?? false,
         isMissing: path !== "" && record.has("missing"),
+        linkOwner: record.get("owner_group")
+          ? { ...parseGroup(record.lines("owner_group")), name: record.get("owner") ?? "" }
+          : undefined,
         names: record.all("name"),
       };
       return { state: "present", facts };

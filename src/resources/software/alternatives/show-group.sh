@@ -15,3 +15,13 @@ c3x_group() {
   # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
   [ -L "/etc/alternatives/$1" ] && [ "$link" -ef "/etc/alternatives/$1" ] && c3x_section linked
 }
+
+# c3x_link_owner NAME LINK
+# If the group NAME does not exist yet, prints the name and the state file of the group that LINK belongs to.
+c3x_link_owner() {
+  if [ -f "$admin/$1" ] || ! [ -L "$2" ]; then return 0; fi
+  target=$(readlink -- "$2")
+  case $target in /etc/alternatives/*) ;; *) return 0 ;; esac
+  c3x_section owner "${target##*/}"
+  c3x_show_as owner_group "$admin/${target##*/}"
+}
