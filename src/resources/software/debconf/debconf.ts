@@ -69,6 +69,12 @@ export const debconfKind = defineStep({
   },
   preconditions: checkQuestionType,
   plan: {
+    sideEffects: ({ planned }) => ({
+      text:
+        planned.reconfigure === true
+          ? [`runs the scripts of ${getOwningPackage(planned)} if it is installed and the answer changes`]
+          : [],
+    }),
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutMisspellings(planned, facts) : [],
   },
