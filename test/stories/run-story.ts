@@ -49,6 +49,10 @@ const lockoutWarning =
 /** The time within which a host must roll back the lockout of a killed run. The product's timer takes 40 seconds. */
 const rollbackMilliseconds = 90_000;
 
+/** Returns whether an apply failed for a package that the plan reported as missing. Only the apply updates the lists. */
+const missesPackage = (planText: string, applyText: string): boolean =>
+  /^Warning: Package not found/m.test(planText) && /package\s+lists\s+do\s+not\s+contain/.test(applyText);
+
 /** No login reads the files in this directory, so changing them needs no new login. */
 const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
 
@@ -171,7 +175,7 @@ class StoryRun {
 
   /**
    * Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused, or undefined if it
-   * rolled back a lockout that the plan had warned about.
+   * failed as the plan had warned: by rolling back a lockout, or by not finding a package.
    */
   private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[] | undefined> {
     const planText = this.output;
@@ -186,6 +190,7 @@ class StoryRun {
     }
     if (!hasSucceeded) {
       if (lockoutWarning.test(planText) && this.output.includes("rolled back")) return undefined;
+      if (missesPackage(planText, this.output)) return undefined;
       const name = /with story \/ (\w+)/.exec(this.output)?.[1];
       const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";
       throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
