@@ -15,6 +15,7 @@ import { recordCreatedDirectories } from "../claims/created-directories.ts";
 import { inheritProvenance, recordProvenance, updateProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
+import type { GuardedChange } from "../guards/find-guarded-change.ts";
 import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
@@ -122,15 +123,22 @@ export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): bo
 }
 
 /** Rolls back an abandoned change first. The plan may have seen its content, so the object need no longer exist. */
-async function withoutAbandonedChange(work: StepApplyContext): Promise<StepApplyContext> {
-  return (await rollBackAbandoned(work)) ? { ...work, request: { ...work.request, adopts: false } } : work;
+async function withoutAbandonedChange(
+  work: StepApplyContext,
+  declared: GuardedChange | undefined,
+): Promise<StepApplyContext> {
+  const { kind, desired, request } = work;
+  const isGuarded = mayBeUnconfirmed(work, desired, declared);
+  const hasRolledBack = isGuarded && (await rollBackAbandoned(work));
+  // An interrupted create can also be rolled back by the host's timer, an earlier step or the kind's own read.
+  const mayBeUndone =
+    (isGuarded || kind.isUnconfirmed !== undefined) && decodePlanned(request.plannedPrivate).begun;
+  return hasRolledBack || mayBeUndone ? { ...work, request: { ...request, adopts: false } } : work;
 }
 
 async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const declared = await findDeclaredChange(planned, planned.desired);
-  const work = mayBeUnconfirmed(planned, planned.desired, declared)
-    ? await withoutAbandonedChange(planned)
-    : planned;
+  const work = await withoutAbandonedChange(planned, declared);
   const { context, session, kind, desired, request, progress } = work;
   const guarded = hasLaterEdits(request.planned) ? declared : undefined;
   const changes = context.restarts.changeCount(getHostIdentity(session));
