@@ -101,6 +101,8 @@ export type KeepOnHostReason =
   | "same_object"
   /** The resource is a directory that contains a path managed by another resource. */
   | "managed_contents"
+  /** The resource is a directory with content that the plan does not delete. */
+  | "not_empty"
   /** The host is unreachable, and `on_host_gone` is set to "forget". */
   | "host_gone"
   /** A `removed` block removes the resource from the state without destroying it. */

@@ -104,6 +104,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   shared: "another step or resource also manages it",
   same_object: "the replacement is the same object",
   managed_contents: "another step manages a path inside it",
+  not_empty: "the directory is not empty",
   host_gone: 'the host is unreachable and on_host_gone is "forget"',
   forgotten: 'a "removed" block keeps it',
 };

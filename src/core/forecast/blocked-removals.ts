@@ -41,8 +41,5 @@ function mayDelete({ change, footprint: { reach, paths } }: Removal<DecidedChang
 export const withBlockedRemoval = (decision: Decision): Decision => ({
   ...decision,
   removesNothing: true,
-  besides: [
-    `keeps the ${decision.action === "replace" ? "previous " : ""}directory, because it is not empty`,
-    ...(decision.besides ?? []),
-  ],
+  keeps: "not_empty",
 });
