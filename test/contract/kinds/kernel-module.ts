@@ -27,7 +27,11 @@ export const contract: KindContract = {
     },
   ],
   owned: labOwnershipCases(
-    { settings: { ...settings, state: "loaded" } },
+    {
+      settings: { ...settings, state: "loaded" },
+      // The previous case may leave the module loaded with other parameters, which the first apply would warn about.
+      prepare: "modprobe -r dummy && rm -f /etc/mod*.d/*conn3x-dummy.conf",
+    },
     {
       state: ["rmmod dummy", "! [ -d /sys/module/dummy ]"],
       options: ["sed -i s/=2/=3/ /etc/modprobe.d/zz-conn3x-dummy.conf", "modprobe -c | grep numdummies=3"],
