@@ -87,11 +87,19 @@ async function runStories(
   return failed;
 }
 
+/** Returns a signal that aborts on SIGINT or SIGTERM. Ending the process at once would leave its lab running. */
+function watchInterrupts(): AbortSignal {
+  const controller = new AbortController();
+  for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => controller.abort());
+  return controller.signal;
+}
+
 async function main(): Promise<void> {
   const stories = selectStories();
   const product = loadProduct(resolve(options.product ?? __dirname));
   const out = resolve(options.out ?? join(tmpdir(), "conn3x-story-results"));
   mkdirSync(out, { recursive: true });
+  const interrupt = watchInterrupts();
   const lab = await openLab({ name: `stories-${process.pid}` });
   const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
   try {
@@ -102,11 +110,15 @@ async function main(): Promise<void> {
       writeFileSync(path, content);
     }
     const stage = createStage(host!, lab.keyFile);
-    const failed = await runStories(stories, (story) => runStory(story, product, stage), out).finally(
-      stage.close,
-    );
+    // The signal also interrupts the CLI, so the result of the current story is meaningless.
+    const run = (story: Story) => runStory(story, product, stage).finally(() => interrupt.throwIfAborted());
+    const failed = await runStories(stories, run, out).finally(stage.close);
     print(`${failed} of ${stories.length} stories failed. The transcripts are in ${out}.`);
     process.exitCode = failed === 0 ? 0 : 1;
+  } catch (error) {
+    if (!interrupt.aborted) throw error;
+    print("Interrupted.");
+    process.exitCode = 130;
   } finally {
     await lab.down();
     rmSync(directory, { recursive: true, force: true });

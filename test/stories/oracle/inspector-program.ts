@@ -49,7 +49,9 @@ def walk(directory, found):
 def snapshot():
     while True:
         try: return walk("", {})
-        except FileNotFoundError: pass  # A running program removed a file during the walk.
+        except FileNotFoundError:
+            # A running program removed a file during the walk, unless the whole host is gone.
+            if not os.path.isdir(upper): raise
 
 def checkpoint():
     saved.clear()
