@@ -76,7 +76,7 @@ export function getFootprint(
   if (hasUnknownPath) return unlimited;
   if (kind.reach === "containers")
     return { ...unlimited, reach: kind.reach, objects: kind.claims?.(plainObject(object), realNames) ?? [] };
-  if (kind.reach === "software" || kind.reach === "configuration")
+  if (kind.reach === "software" || kind.reach === "configuration" || kind.reach === "repositories")
     return { ...unlimited, software: getSoftwareFootprint(kind, String(fields!.get("id")!.data), involved) };
   const claims = getPathClaims({
     type: { name: type, schema: kind.schema },
@@ -160,6 +160,7 @@ export function mayAffect(
   cause: ProblemCause,
   isRemoval: boolean,
 ): boolean {
+  if (cause.type === "software" && change.software?.changesCandidates) return true;
   if (step.software?.names.length && (cause.type === "paths" || cause.type === "software"))
     return mayAffectSoftware(change, step.software);
   if (change.reach === undefined) return true;

@@ -136,7 +136,7 @@ test.each<[string, boolean, SequencedChange]>([
   ["an unrelated package", false, planPackage("package", "tree", ["libc6"])],
   ["a package that installs it", true, planPackage("package", "demo", ["lib:amd64"])],
   ["a package whose dry run failed", true, planPackage("package", "demo")],
-  ["a repository", false, planChange("create", "repository", { id: "one", name: "one" })],
+  ["a repository file", true, planChange("create", "file", { path: "/etc/yum.repos.d/one.repo" })],
   ["a file", false, planChange("create", "file", { path: "/srv/x" })],
   ["dpkg's database", true, planChange("create", "file", { path: "/var/lib/dpkg/status" })],
   ["a command", true, planChange("create", "command", { id: "command", run: "true" })],
@@ -147,4 +147,14 @@ test.each<[string, boolean, SequencedChange]>([
   const error = errorDiagnostic("package-held", "Package is held", "");
   const held = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
   expect(confirmForecasts([earlier, held]).failing.has(held)).toBe(!affects);
+});
+
+test("a new repository can resolve a package error, but leaves an installed package idle", () => {
+  const repository = planChange("create", "repository", { id: "one", name: "one" });
+  const step = { ...planPackage("package", "lib", []), predecessors: [repository.resource] };
+  const upToDate = { ...step, decision: { ...step.decision, needsNoOperation: true as const } };
+  expect(confirmForecasts([repository, upToDate]).idle.has(upToDate)).toBe(true);
+  const error = errorDiagnostic("unrequested-package-removal", "", "");
+  const refused = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
+  expect(confirmForecasts([repository, refused]).failing.size).toBe(0);
 });

@@ -9,9 +9,11 @@ export interface SoftwareFootprint {
   readonly type: string;
   /** The names without an architecture or branch. The list is empty if the step does not manage packages. */
   readonly names: readonly string[];
+  /** Set if the step changes the available packages, and therefore how the package manager resolves a request. */
+  readonly changesCandidates?: true;
 }
 
-/** The paths in which package managers record the installed and the held packages. */
+/** The paths in which package managers record their repositories and the installed and held packages. */
 export const packageDatabases = [
   ...[
     "/var/lib/dpkg",
@@ -21,7 +23,7 @@ export const packageDatabases = [
     "/var/lib/snapd",
     "/var/lib/flatpak",
   ],
-  ...["/etc/apk", "/etc/dnf", "/etc/yum", "/etc/zypp", "/etc/pacman.conf"],
+  ...["/etc/apk", "/etc/dnf", "/etc/yum", "/etc/yum.repos.d", "/etc/zypp", "/etc/pacman.conf"],
 ];
 
 /** Returns the packages, other than its own, that a planned change involves, or undefined if they are not known. */
@@ -45,6 +47,7 @@ export function getSoftwareFootprint(
   involved: readonly string[] | undefined,
 ): SoftwareFootprint | undefined {
   if (reach === "configuration") return { type, names: [] };
+  if (reach === "repositories") return { type, names: [], changesCandidates: true };
   return (
     involved && { type, names: [...id.split(", "), ...involved].map((name) => name.replace(/[:/].*/, "")) }
   );

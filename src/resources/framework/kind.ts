@@ -524,5 +524,6 @@ export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "sc
  * - `containers`: the containers, networks and volumes that it claims, and anything outside the container engine.
  * - `software`: the packages that its ID lists, those that `involves` returns, and anything that is not a package.
  * - `configuration`: anything except which packages are installed or held.
+ * - `repositories`: the same as `configuration`, but it also changes which packages are available.
  */
-export type Reach = "paths" | "accounts" | "containers" | "software" | "configuration";
+export type Reach = "paths" | "accounts" | "containers" | "software" | "configuration" | "repositories";

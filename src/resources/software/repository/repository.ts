@@ -73,7 +73,7 @@ export const repositoryKind = defineStep({
       occupies: keyPatterns.has(pattern) ? occupiesKeyFile : wholeFile,
     })),
     lock: () => "packages",
-    reach: "configuration",
+    reach: "repositories",
     createsContainer: ({ facts }) => facts?.keySha256 === null,
     claims: ({ settings }) =>
       claimSettings([`repository:${settings.name}`], {
