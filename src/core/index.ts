@@ -71,5 +71,10 @@ export {
   ManagedObjectRegistry,
   type ObjectRetentionReason,
 } from "./objects/object-claims.ts";
-export { keepObject, type PlannedObjectChange, removesObject } from "./objects/object-removal.ts";
+export {
+  isKeptOnRemoval,
+  keepObject,
+  type PlannedObjectChange,
+  removesObject,
+} from "./objects/object-removal.ts";
 export type { SharedParts } from "../resources/framework/claim.ts";

@@ -76,3 +76,24 @@ test("keeps the origin of each line if two steps exchange their lines", async ()
   await embedded.apply("");
   expect(readFileSync(conf(), "utf8")).toBe("theirs\n");
 });
+
+const file = (...settings: string[]) => step("whole", "file", 'content = "a\\n"', ...settings);
+const creatingLine = () => step("edit", "line", 'line = "b"', "create = true");
+const forgetFile = "removed {\nfrom = conn3x_file.web__whole\nlifecycle {\ndestroy = false\n}\n}";
+
+test.for([
+  { origin: "created", action: "replace" },
+  { origin: "adopted", action: "none" },
+  { origin: "kept", action: "none" },
+  { origin: "forgotten", action: "none" },
+])(
+  "replaces an edit only if its file is deleted with the delivering step: $origin",
+  async ({ origin, action }) => {
+    if (origin === "adopted") writeFileSync(conf(), "a\n");
+    await embedded.apply(file(origin === "kept" ? 'on_remove = "keep"' : "") + creatingLine());
+    const { changes } = await embedded.plan(creatingLine(), {
+      before: origin === "forgotten" ? forgetFile : "",
+    });
+    expect(changes.find(({ member }) => member === "edit")!.decision.action).toBe(action);
+  },
+);

@@ -2,13 +2,15 @@
  * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
  * the host.
  */
+import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
-import type { PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The planned change to one resource instance, with its values before and after. */
 export interface PlannedObjectChange {
@@ -67,4 +69,11 @@ export function getKeepReason(
   if (prior.on_remove === "delete") return undefined;
   if (kind.keepsByDefault === true) return "default";
   return existedBefore === false || added.length > 0 ? undefined : "there_before";
+}
+
+/** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */
+export function isKeptOnRemoval(type: string, stored: Value, privateData: Uint8Array): boolean {
+  const kind = kinds.get(type);
+  if (kind?.role !== "step") return false;
+  return getKeepReason(kind, plainObject(stored), decodePrivate(kind.schema, privateData)) !== undefined;
 }

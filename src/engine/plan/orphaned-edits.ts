@@ -2,7 +2,7 @@
  * @module Finds the edits that outlive the step that delivered their file. Removing that step deletes the file, so such
  * an edit is replaced. It then creates the file again, and records that it did.
  */
-import { listEditedFiles } from "../../core/index.ts";
+import { isKeptOnRemoval, listEditedFiles } from "../../core/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -13,12 +13,13 @@ import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
+import { collectRemovedBlocks, matchesRemovedBlock } from "./stored/removed-blocks.ts";
 
 /** Detects orphaned edits while the resources of a configuration are planned. */
 export interface OrphanedEditFinder {
   /** Returns the addresses of the resources that must be planned before {@link isOrphaned} is called for a resource. */
   listPrerequisites(resource: LoadedResource): readonly string[];
-  /** Checks whether a stored edit belongs to a file that an earlier step has delivered and no longer delivers. */
+  /** Checks whether a stored edit belongs to a file that an earlier step has delivered and now deletes. */
   isOrphaned(resource: LoadedResource, edit: RefreshedInstance): boolean;
 }
 
@@ -43,6 +44,10 @@ export function createOrphanedEditFinder({
   };
   const listEarlierDeliverers = ({ allPredecessors }: LoadedResource) =>
     allPredecessors.filter((one) => getPathOccupant(loaded.resources.get(one)!.type.schema)?.delivers);
+  const forgetting = collectRemovedBlocks(loaded.configuration).filter(({ destroy }) => !destroy);
+  const keepsFiles = (stored: RefreshedInstance) =>
+    isKeptOnRemoval(stored.type.name, stored.object, stored.private) ||
+    forgetting.some((block) => matchesRemovedBlock(block, stored));
   return {
     listPrerequisites(resource) {
       const stored = byFile.size === 0 ? [] : (refreshed.get(resource.resource.address)?.values() ?? []);
@@ -59,7 +64,8 @@ export function createOrphanedEditFinder({
         (one.decision.action !== "none" || found.some(({ stored }) => stored === one.existing)) &&
         mayContain(one.planned, found[0]!.path);
       // A resource is missing if its plan has failed.
-      return earlier.every((address) => planned.get(address)?.some(delivers) === false);
+      const hasEnded = earlier.every((address) => planned.get(address)?.some(delivers) === false);
+      return hasEnded && !found.every(({ stored }) => keepsFiles(stored));
     },
   };
 }
