@@ -3,6 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { formatEndpoint } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
@@ -12,13 +13,15 @@ import { describeInstance, diagnosticLocation, type PlannedInstance } from "./pl
  * Returns an error for each new object whose directory an earlier step of the same run fills. If the directory is
  * already occupied, the step reports that itself.
  */
-export const findEmptyDirectoryConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
-  claims
+export function findEmptyDirectoryConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
+  const byHost = groupBy(claims, ({ host }) => host);
+  return claims
     .filter(({ startsEmpty, instance }) => startsEmpty && createsObject(instance))
     .flatMap((directory) => {
-      const earlier = claims.find((other) => createsEntryBefore(other, directory));
+      const earlier = byHost.get(directory.host)!.find((other) => createsEntryBefore(other, directory));
       return earlier === undefined ? [] : [occupiedDirectoryError(earlier, directory)];
     });
+}
 
 function createsObject({ decision, existing }: PlannedInstance): boolean {
   if (decision === undefined || decision.found !== undefined) return false;
@@ -26,8 +29,8 @@ function createsObject({ decision, existing }: PlannedInstance): boolean {
   return decision.action === "create" || decision.action === "replace" || isEnabled;
 }
 
-function createsEntryBefore(other: PathRequirement, { host, path, instance }: PathRequirement): boolean {
-  const name = other.host === host ? getDeliveredName(path, other.path) : undefined;
+function createsEntryBefore(other: PathRequirement, { path, instance }: PathRequirement): boolean {
+  const name = getDeliveredName(path, other.path);
   if (name === undefined || !["file", "directory", "link"].includes(other.fileType)) return false;
   // A step of the same kind shares the object.
   if (name === "" && (!other.fills || other.instance.type.name === instance.type.name)) return false;

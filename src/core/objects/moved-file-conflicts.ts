@@ -1,6 +1,7 @@
 /** @module Detects a step that moves away a file which another step needs, if no third step supplies a new one. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { describePath, hasSensitivePath, type PathRequirement } from "./path-conflicts.ts";
@@ -11,15 +12,17 @@ import { describeInstance, diagnosticLocation } from "./planned-instance.ts";
  *
  * @param claims the requirements of all instances. A comparison in pairs would miss the step that supplies the new file.
  */
-export const findMovedFileConflicts = (claims: readonly PathRequirement[]): readonly Diagnostic[] =>
-  claims
+export function findMovedFileConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
+  const byHost = groupBy(claims, ({ host }) => host);
+  return claims
     .filter(({ movesAway, instance }) => movesAway && instance.decision?.action !== "none")
     .flatMap((mover) => {
-      const local = claims.filter(({ host }) => host === mover.host);
+      const local = byHost.get(mover.host)!;
       const user = local.find(({ mustExist, path }) => mustExist && path === mover.path);
       const isSupplied = local.some((claim) => maySupply(claim, mover.path));
       return user === undefined || isSupplied ? [] : [movedFileError(mover, user)];
     });
+}
 
 const maySupply = ({ path, fileType, fills, entries }: PathRequirement, wanted: string): boolean =>
   path === wanted

@@ -7,6 +7,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
+import { memoize } from "../../values/memoize.ts";
 import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
@@ -42,8 +43,12 @@ export function createOrphanedEditFinder({
       getPathOccupant(edit.type.schema)?.amends === "content" ? getOwnPath(edit.object) : undefined;
     return path === undefined ? [] : (byFile.get(getFileKey(edit, path)) ?? []);
   };
-  const listEarlierDeliverers = ({ allPredecessors }: LoadedResource) =>
-    allPredecessors.filter((one) => getPathOccupant(loaded.resources.get(one)!.type.schema)?.delivers);
+  const listEarlierDeliverers = memoize(({ allPredecessors }: LoadedResource) =>
+    allPredecessors.filter((one) => getPathOccupant(loaded.resources.get(one)!.type.schema)?.delivers),
+  );
+  const groupByHost = memoize((instances: readonly PlannedInstance[]) =>
+    groupBy(instances, ({ subject }) => subject.host),
+  );
   const forgetting = collectRemovedBlocks(loaded.configuration).filter(({ destroy }) => !destroy);
   const keepsFiles = (stored: RefreshedInstance) =>
     isKeptOnRemoval(stored.type.name, stored.object, stored.private) ||
@@ -60,11 +65,13 @@ export function createOrphanedEditFinder({
       const isPlannedLater = (address: string) => loaded.resources.has(address) && !earlier.includes(address);
       if (found.some(({ stored }) => isPlannedLater(stored.resource))) return false;
       const delivers = (one: PlannedInstance) =>
-        one.subject.host === edit.subject.host &&
         (one.decision.action !== "none" || found.some(({ stored }) => stored === one.existing)) &&
         mayContain(one.planned, found[0]!.path);
-      // A resource is missing if its plan has failed.
-      const hasEnded = earlier.every((address) => planned.get(address)?.some(delivers) === false);
+      const hasEnded = earlier.every((address) => {
+        // A resource is missing if its plan has failed.
+        const instances = planned.get(address);
+        return instances !== undefined && !groupByHost(instances).get(edit.subject.host)?.some(delivers);
+      });
       return hasEnded && !found.every(({ stored }) => keepsFiles(stored));
     },
   };
