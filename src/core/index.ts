@@ -44,7 +44,7 @@ export { upgradeState } from "./stored/upgrade-state.ts";
 // Detection of changes that do nothing or cannot succeed.
 export { withBlockedRemoval } from "./forecast/blocked-removals.ts";
 export { diffEditsInSequence } from "./forecast/edit-sequence.ts";
-export { amendsMetadata } from "./forecast/removed-prerequisites.ts";
+export { amendsFile } from "./forecast/removed-prerequisites.ts";
 export { confirmForecasts } from "./forecast/planned-sequence.ts";
 
 // Detection of conflicts between instances that manage the same object.

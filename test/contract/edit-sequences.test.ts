@@ -1,5 +1,5 @@
 /** Tests the plans of several edits of one file. */
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Plan } from "../../src/engine/plan.ts";
@@ -97,3 +97,17 @@ test.for([
     expect(changes.find(({ member }) => member === "edit")!.decision.action).toBe(action);
   },
 );
+
+test.for(["file", "tree"])("rejects the removal of a %s whose file an edit cannot create", async (kind) => {
+  const [source, root] = [join(embedded.directory, "source"), join(embedded.host.root, "app")];
+  mkdirSync(source);
+  writeFileSync(join(source, "conf"), "a\n");
+  const settings =
+    kind === "file" ? `path = "${root}/conf"\ncontent = "a"` : `path = "${root}"\nsource = "${source}"`;
+  const edit = (name: string, create: boolean) =>
+    `step "${name}" {\nline {\npath = "${root}/conf"\nline = "${name}"\ncreate = ${create}\n}\n}\n`;
+  const edits = edit("one", false) + edit("two", true);
+  await embedded.apply(`step "whole" {\n${kind} {\n${settings}\n}\n}\n${edits}`);
+  await expect(embedded.plan(edits)).rejects.toThrow("the plan deletes that path");
+  await embedded.plan(edit("one", true) + edit("two", false));
+});

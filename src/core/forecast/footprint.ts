@@ -125,13 +125,25 @@ export const usesObject = ({ objects = [] }: Footprint, step: Footprint): boolea
     objects.flatMap(({ key, uses }) => (uses === undefined ? [] : [key])),
   );
 
+/** Checks whether a step is certain to fail if the file at one of its paths is missing. */
+export function needsExistingFile({ mustExist, amends, fileType, instance }: PathRequirement): boolean {
+  if (amends !== "content") return mustExist === true;
+  const fields = getFields(instance.planned)!;
+  const isUndecided = [...fields].some(
+    ([name, value]) => ["create", "state", "when"].includes(name) && isUnknown(value),
+  );
+  return fileType === "file" && !isUndecided && fields.get("create")?.data !== true;
+}
+
 /** Checks whether applying a step can create one of the given paths. */
 const mayCreate = ({ claims }: Footprint, paths: readonly string[]): boolean =>
   claims.length === 0 ||
-  claims.some(({ fileType, amends, fills, path, written }) => {
+  claims.some((claim) => {
+    const { fileType, amends, fills, path, written } = claim;
+    if (amends === "content") return fileType === "file" && !needsExistingFile(claim);
     if (fileType === "directory" && !fills)
       return paths.some((one) => mayContain(one, path) || mayContain(one, written));
-    return fileType !== "absent" && amends !== "permissions" && amends !== "capabilities";
+    return fileType !== "absent" && amends === undefined;
   });
 
 /** Checks whether a change to overlapping paths can repair the given aspect of a step's paths. */

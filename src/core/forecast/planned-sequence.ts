@@ -8,13 +8,14 @@ import { kinds } from "../../resources/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
 import { findBlockedRemovals } from "./blocked-removals.ts";
 import { type Footprint, getFootprint, indexDeletedFiles, mayAffect, usesObject } from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
-import { amendsMetadata, createPrerequisiteCheck } from "./removed-prerequisites.ts";
+import { amendsFile, createPrerequisiteCheck } from "./removed-prerequisites.ts";
 import { asConsequence, sharesPath } from "./shared-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
@@ -49,7 +50,7 @@ interface Modification<C = SequencedChange> {
  * Finds the changes that do nothing, and those that cannot succeed.
  *
  * @param changes all planned changes in dependency order, with shared objects already marked as kept. The list
- *   also has the unchanged instances of the types that {@link amendsMetadata} selects.
+ *   also has the unchanged instances of the types that {@link amendsFile} selects.
  */
 export function confirmForecasts<C extends SequencedChange>(changes: readonly C[]): ConfirmedForecasts<C> {
   const [idle, failing] = [new Set<C>(), new Map<C, readonly Diagnostic[]>()];
@@ -57,11 +58,12 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     (!deletesObject(change) && mayApplyNothing(change)) ||
     change.deferredErrors ||
     change.removalErrors ||
-    amendsMetadata(change.type) ||
+    amendsFile(change.type) ||
     change.decision.needsNoOperationWithout ||
     change.decision.removalObstacles?.length;
   if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
   const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
+  const applied = new AppliedObjects(changes);
   const blocked = findBlockedRemovals(removals);
   for (const change of findPreemptedUpdates(changes, removals)) idle.add(change);
   const mayBeIdle = (change: C) =>
@@ -84,7 +86,7 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
     ];
     if (errors.length > 0) failing.set(change, errors);
   }
-  for (const [change, error] of findRemovedPrerequisites(changes, removals))
+  for (const [change, error] of findRemovedPrerequisites(changes, removals, applied))
     if (!failing.has(change)) failing.set(change, [error]);
   return { idle, failing, blocked };
 }
@@ -140,17 +142,18 @@ function findPreemptedUpdates<C extends SequencedChange>(
 function findRemovedPrerequisites<C extends SequencedChange>(
   changes: readonly C[],
   removals: readonly Modification[],
+  applied: AppliedObjects,
 ): readonly (readonly [C, Diagnostic])[] {
   const certain = removals.filter(({ change }) => removesObject(change) === "yes");
-  const steps = changes.filter(({ type, after }) => !isNull(after) && amendsMetadata(type));
+  const steps = changes.filter(({ type, after }) => !isNull(after) && amendsFile(type));
   if (certain.length === 0 || steps.length === 0) return [];
-  const getPlanned = (change: C) => toModification(change, false).footprint;
-  const check = createPrerequisiteCheck(
-    certain.map(({ footprint }) => footprint),
-    changes.filter(appliesObject).map(getPlanned),
-  );
+  const check = createPrerequisiteCheck(certain.map(({ footprint }) => footprint));
   return steps.flatMap((change) => {
-    const error = check(getPlanned(change));
+    const own = toModification(change, false);
+    // An unchanged step does not need its file until the next plan.
+    const error = check(own.footprint, change.decision, () =>
+      appliesObject(change) ? applied.listPossiblyEarlier(own) : applied.listOnHost(own),
+    );
     return error === undefined ? [] : [[change, error] as const];
   });
 }
@@ -204,6 +207,36 @@ const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean
     ? getFootprint(change.type, change.before, change.realNames, true)
     : getFootprint(change.type, change.after, change.realNames, false, change.decision.involves),
 });
+
+/** The objects that a plan creates or updates, including the idle ones. They are indexed by host on first use. */
+class AppliedObjects {
+  readonly #changes: readonly SequencedChange[];
+  #byHost: ReadonlyMap<string | undefined, readonly Modification[]> | undefined;
+
+  constructor(changes: readonly SequencedChange[]) {
+    this.#changes = changes;
+  }
+
+  #find({ host }: Footprint): readonly Modification[] {
+    this.#byHost ??= groupBy(
+      this.#changes.filter(appliesObject).map((change) => toModification(change, false)),
+      ({ footprint }) => footprint.host,
+    );
+    return [host, undefined].flatMap((one) => this.#byHost!.get(one) ?? []);
+  }
+
+  /** Returns the footprints of the objects that may be on the host of a step. */
+  listOnHost({ footprint }: Modification): readonly Footprint[] {
+    return this.#find(footprint).map((one) => one.footprint);
+  }
+
+  /** Returns the footprints of the other objects on the host of a step that do not depend on that step. */
+  listPossiblyEarlier({ change, footprint }: Modification): readonly Footprint[] {
+    return this.#find(footprint)
+      .filter((one) => one.change !== change && one.change.predecessors?.includes(change.resource) !== true)
+      .map((one) => one.footprint);
+  }
+}
 
 /** The modifications of a plan, indexed by host and by resource. */
 class Modifications {

@@ -1,6 +1,6 @@
 /** @module Marks the planned changes that do nothing on their host, and reports those that cannot succeed (rule P6). */
 import {
-  amendsMetadata,
+  amendsFile,
   confirmForecasts,
   keepObject,
   type ObjectRetentionReason,
@@ -33,7 +33,7 @@ export function applyForecasts(
   const changing = instances.filter(({ decision }) => decision.action !== "none");
   const { idle, failing, blocked } = confirmForecasts(
     instances
-      .filter(({ decision, type }) => decision.action !== "none" || amendsMetadata(type.name))
+      .filter(({ decision, type }) => decision.action !== "none" || amendsFile(type.name))
       .map((instance) => toSequencedChange(instance, shared)),
   );
   for (const [{ instance }, errors] of failing) {

@@ -2,7 +2,7 @@
  * @module Marks the changes in an external engine's plan that do nothing on their host, and finds those that cannot
  * succeed (rule P6). Handlers are not marked, because OpenTofu and Terraform run every planned handler.
  */
-import { amendsMetadata, confirmForecasts, withBlockedRemoval } from "../../../core/index.ts";
+import { amendsFile, confirmForecasts, withBlockedRemoval } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -19,7 +19,7 @@ export function applyExternalForecasts(
   { resources }: Pick<LoadedConfiguration, "resources">,
 ): { readonly plan: Plan; readonly errors: readonly Diagnostic[] } {
   const sequence = plan.changes
-    .filter(({ decision, type }) => decision.action !== "none" || amendsMetadata(type))
+    .filter(({ decision, type }) => decision.action !== "none" || amendsFile(type))
     .map((change) => {
       const { type, decision } = change;
       const [before, { value: after, paths: marks }] = [
