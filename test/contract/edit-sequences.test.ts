@@ -111,3 +111,16 @@ test.for(["file", "tree"])("rejects the removal of a %s whose file an edit canno
   await expect(embedded.plan(edits)).rejects.toThrow("the plan deletes that path");
   await embedded.plan(edit("one", true) + edit("two", false));
 });
+
+test.for([
+  { content: "b\n", lines: [] },
+  { content: "", lines: ["-b", "+b"] },
+])("shows that -replace removes a line only if the step has added it: $lines", async ({ content, lines }) => {
+  writeFileSync(conf(), content);
+  const { plan } = await embedded.apply(line("a", "b"));
+  const replacement = await embedded.plan(line("a", "b"), {
+    replace: [plan.changes[0]!.address],
+  });
+  expect(replacement.changes[0]!.decision.action).toBe("replace");
+  expect(listChangedLines(replacement)).toEqual([lines]);
+});

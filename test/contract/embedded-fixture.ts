@@ -49,6 +49,8 @@ export interface FixtureRunOptions {
   readonly mode?: Plan["mode"];
   /** The part of the circuit that the run selects. Default: all of it. */
   readonly selection?: RunFilterOptions;
+  /** The instance addresses for `-replace`. */
+  readonly replace?: readonly string[];
   /** Whether steps inherit the origin of an object from each other, as they do in the CLI. Default: false. */
   readonly sharesOwnership?: boolean;
   /** Called between plan and apply. */
@@ -86,6 +88,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
       events: (event) => events.push(event),
       parallelism: 10,
       ...more.selection,
+      ...(more.replace && { replace: more.replace }),
       ...(more.signal && { signal: more.signal }),
     });
     if (run.plan === undefined) await run.close();

@@ -16,11 +16,12 @@ import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
+import { isKeptOnRemoval, type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getFootprint } from "./footprint.ts";
+import { isOrphanedEdit } from "./removed-prerequisites.ts";
 
 /** A planned change of a step that edits part of a file. Its values must not have sensitivity marks. */
 export interface EditChange extends PlannedObjectChange {
@@ -94,8 +95,15 @@ function listEdits<C extends EditChange>(changes: readonly C[]): readonly Edit<C
   ];
 }
 
+/** Checks whether the old part of a file stays. The provider plans a forced replacement as a create, without `keeps`. */
+function keepsOldPart({ type, decision, before, priorPrivate }: EditChange): boolean {
+  if (decision.keeps !== undefined) return true;
+  const isForced = decision.action === "replace" && decision.requiresReplace.length === 0;
+  return isForced && !isOrphanedEdit(decision) && isKeptOnRemoval(type, before, priorPrivate);
+}
+
 function toRemoval<C extends EditChange>(change: C): readonly Edit<C>[] {
-  if (change.decision.keeps !== undefined) return [];
+  if (keepsOldPart(change)) return [];
   return locateEdit(change, change.before).map((edit) => {
     const { kind } = edit;
     const data = decodePrivate(kind.schema, change.priorPrivate);
