@@ -158,3 +158,27 @@ test("a new repository can resolve a package error, but leaves an installed pack
   const refused = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
   expect(confirmForecasts([repository, refused]).failing.size).toBe(0);
 });
+
+test.each([
+  ["absent", { path: "/srv/app/x" }, "before", false],
+  ["directory", { path: "/srv", purge: true }, "before", false],
+  ["absent", { path: "/srv/app/x" }, "after", true],
+  ["absent", { path: "/srv/app/y" }, "before", true],
+  ["directory", { path: "/srv" }, "before", true],
+  ["file", { path: "/srv/app/x" }, "before", true],
+] as const)(
+  "keeps a disabled directory unless an earlier step can empty it: %s %j %s",
+  (kind, settings, position, isKept) => {
+    const planned = planChange("delete", "directory", { path: "/srv/app" });
+    const directory: SequencedChange = {
+      ...planned,
+      after: planChange("create", "directory", { path: "/srv/app", when: false, skipped: true }).after,
+      decision: { ...planned.decision, action: "update", removalObstacles: ["/srv/app/x"] },
+    };
+    const other = {
+      ...planChange("create", kind, settings),
+      predecessors: position === "after" ? [directory.resource] : [],
+    };
+    expect(confirmForecasts([other, directory]).blocked.has(directory)).toBe(isKept);
+  },
+);

@@ -64,7 +64,12 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
   if (!changes.some(isOpen)) return { idle, failing, blocked: new Set() };
   const removals = changes.filter(deletesObject).map((change) => toModification(change, true));
   const applied = new AppliedObjects(changes);
-  const blocked = findBlockedRemovals(removals);
+  const blocked = findBlockedRemovals(removals, ({ change, footprint }) => {
+    if (isDeletedFirst(change)) return [];
+    // A step that is being disabled removes its object at its own position. Any other deletion comes last.
+    const own = { change, footprint, isRemoval: true };
+    return change.decision.action === "update" ? applied.listPossiblyEarlier(own) : applied.listOnHost(own);
+  });
   for (const change of findPreemptedUpdates(changes, removals)) idle.add(change);
   const mayBeIdle = (change: C) =>
     !idle.has(change) && (!deletesObject(change) || blocked.has(change)) && mayApplyNothing(change);
