@@ -58,6 +58,9 @@ interface EditHistory {
 /**
  * Returns the edits that the files of a step have received, and those that are planned. The former come from another
  * instance of the same object if the step is new, or if that instance has already been applied in this run.
+ *
+ * A new step inherits only if the engine passes every instance to the provider. OpenTofu and Terraform plan in any
+ * order and apply in a new process, so the plan would use records that the apply does not have.
  */
 export function getEditHistory(
   context: ProviderContext,
@@ -70,7 +73,9 @@ export function getEditHistory(
   const isNew = getId(prior) !== getId(planned) || wasSkipped(getFields(prior));
   const peer = findPeer(context, kind, planned);
   const latest =
-    peer !== undefined && (isNew || peer.isApplied) ? peer : { state: prior, private: privateData };
+    peer !== undefined && (peer.isApplied || (isNew && context.seesAllInstances))
+      ? peer
+      : { state: prior, private: privateData };
   return {
     before: getLaterEdits(latest.state),
     after: getLaterEdits(planned),

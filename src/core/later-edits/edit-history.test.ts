@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { kinds } from "../../resources/index.ts";
+import { fromPlain } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { nullValue } from "../../values/value.ts";
+import { recordPeer } from "../objects/object-peers.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
+import { getEditHistory } from "./conceal-edits.ts";
+
+const kind = kinds.get("conn3x_archive")!;
+const path = "/srv/app/conf";
+const edit = JSON.stringify({ type: "conn3x_line", path, settings: { path, line: "a" } });
+const planned = fromPlain(
+  { ssh: { address: "10.0.0.1", user: "root" }, id: "/srv/app", path: "/srv/app", later_edits: [edit] },
+  schemaType(kind.schema),
+);
+const [prior, plannedPrivate] = [nullValue(planned.type), new Uint8Array()];
+
+/** Returns the part of a context in which another instance of the planned archive has a record of the edit. */
+function createContext(seesAllInstances: boolean, isApplied: boolean): ProviderContext {
+  const context = {
+    kinds,
+    seesAllInstances,
+    configured: { now: { sessions: { get: () => ({ login: { address: "10.0.0.1", port: 22 } }) } } },
+    peers: new Map(),
+  } as unknown as ProviderContext;
+  const editedFiles = new Map([[path, { delivered: "1", edited: "2" }]]);
+  recordPeer(context, kind, {
+    state: planned,
+    private: encodePrivate(kind.schema, { ...noPrivateData, editedFiles }),
+    isApplied,
+  });
+  return context;
+}
+
+test.for([
+  { seesAllInstances: true, isApplied: false, inherits: true },
+  { seesAllInstances: false, isApplied: false, inherits: false },
+  { seesAllInstances: false, isApplied: true, inherits: true },
+])(
+  "a new step inherits only records that the apply also has: %j",
+  ({ seesAllInstances, isApplied, inherits }) => {
+    const { records } = getEditHistory(
+      createContext(seesAllInstances, isApplied),
+      kind,
+      prior,
+      planned,
+      plannedPrivate,
+    );
+    expect(records !== undefined).toBe(inherits);
+  },
+);
