@@ -16,8 +16,7 @@ import { settle } from "../concurrency.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
-import { decodePrivate } from "../stored/private-data.ts";
-import { getEditHistory, getHostHash, getLaterEdits, getName, hasLaterEdits } from "./conceal-edits.ts";
+import { getEditHistory, getHostHash, getName, hasLaterEdits } from "./conceal-edits.ts";
 import { toEditStep } from "./edit-step.ts";
 
 /**
@@ -64,10 +63,14 @@ export async function applyLaterEdits(
 export async function reapplyLaterEdits(work: StepApplyContext, error: unknown): Promise<never> {
   const { context, kind, request, progress } = work;
   if (!(error instanceof InstanceFailure) || context.stopping.aborted) throw error;
-  const records = decodePrivate(kind.schema, request.plannedPrivate).editedFiles;
-  const edits = parseLaterEdits(getLaterEdits(request.prior)).filter(
-    ({ path }) => records?.get(path)?.edited,
+  const { before, records } = getEditHistory(
+    context,
+    kind,
+    request.prior,
+    request.planned,
+    request.plannedPrivate,
   );
+  const edits = parseLaterEdits(before).filter(({ path }) => records?.get(path)?.edited);
   await settle(applyEdits({ ...work, progress: { ...progress } }, edits, []));
   throw error;
 }

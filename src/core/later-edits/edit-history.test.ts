@@ -1,11 +1,14 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
+import type { StepApplyContext } from "../apply/converge.ts";
 import { recordPeer } from "../objects/object-peers.ts";
-import type { ProviderContext } from "../provider-context.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
+import { reapplyLaterEdits } from "./apply-edits.ts";
 import { getEditHistory } from "./conceal-edits.ts";
 
 const kind = kinds.get("conn3x_archive")!;
@@ -51,3 +54,12 @@ test.for([
     expect(records !== undefined).toBe(inherits);
   },
 );
+
+test("a renamed step that fails applies the edits of its predecessor again", async () => {
+  const failure = new InstanceFailure(errorDiagnostic("file-not-found", "File not found", ""));
+  const read = vi.fn().mockRejectedValue(failure);
+  const context = { ...createContext(true, false), stopping: new AbortController().signal, facts: { read } };
+  const work = { context, kind, request: { prior, planned, plannedPrivate } } as unknown as StepApplyContext;
+  await expect(reapplyLaterEdits(work, failure)).rejects.toBe(failure);
+  expect(read.mock.calls.map(([, , object]) => object)).toMatchObject([{ path, line: "a" }]);
+});
