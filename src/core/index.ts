@@ -51,7 +51,7 @@ export { confirmForecasts } from "./forecast/planned-sequence.ts";
 export { findKeptParts, type KeptParts, withKeptParts } from "./claims/shared-parts.ts";
 export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
-export { listEditedFiles } from "./later-edits/plan-edits.ts";
+export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { findConflicts } from "./objects/conflict-index.ts";
 export { createConflictIndex, type ObjectConflictDetector } from "./objects/conflict-index.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";

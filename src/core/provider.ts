@@ -147,7 +147,7 @@ export interface DeferredError {
   readonly error: Diagnostic;
   readonly cause: ProblemCause;
   /** Set if the cause does not exist yet. The apply fails if an earlier change lets an untrusted user modify the path. */
-  readonly ifShared?: { readonly path: string; readonly trustedUsers: readonly string[] };
+  readonly ifUntrusted?: { readonly path: string; readonly trustedUsers: readonly string[] };
   /** Set if the apply fails only if an earlier change starts to use the step's object. */
   readonly ifUsed?: true;
 }

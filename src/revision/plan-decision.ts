@@ -154,7 +154,7 @@ export interface Decision {
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
   readonly besides?: readonly string[];
   /** The other packages that creating or updating the object involves, if they are known. See `OccupancyHooks.involves`. */
-  readonly involves?: readonly string[];
+  readonly involvedPackages?: readonly string[];
   /** Set if creating or updating the object needs no operation on the host as the plan found it. */
   readonly needsNoOperation?: true;
   /** Set if an update to another object needs no operation, provided that another step declares the previous object. */

@@ -7,6 +7,7 @@ import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
+import { compilerSettings } from "../reference/resource-type-page.ts";
 import { getEntries } from "../render/value-lines.ts";
 
 export interface SnapshotDifference {
@@ -63,14 +64,7 @@ const exists = (object: Value): boolean => !isNull(object) && getPath(object, at
  * The attributes that are excluded from the comparison, because they only control when a step runs or are derived from
  * other steps.
  */
-const bookkeepingAttributes = [
-  "triggers",
-  "when",
-  "managed",
-  "removed_earlier",
-  "removed_later",
-  "later_edits",
-];
+const bookkeepingAttributes = [...compilerSettings, "triggers"];
 
 /** The computed checksum attributes. A difference in one of them means that the local `source` file has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];

@@ -21,12 +21,12 @@ export const getFileKey = ({ path, host }: PathRequirement): string => `${path} 
 export const emptyFile = Buffer.alloc(0);
 
 /** Returns the content after a step's edit. A refused edit leaves the content unchanged. */
-export const applyEdit = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer =>
+export const applyEditOrKeep = ({ kind, object }: FileEditor<Claimant>, content: Buffer): Buffer =>
   kind.fileEdit!.apply(object, content) ?? content;
 
 /** Checks whether an entry and an edit still change the file after each of them has been applied twice. */
 function undoEachOther(entry: EntryEdit, editor: FileEditor<Claimant>): boolean {
-  const runBoth = (content: Buffer) => applyEdit(editor, entry(content));
+  const runBoth = (content: Buffer) => applyEditOrKeep(editor, entry(content));
   const settled = runBoth(runBoth(emptyFile));
   return !entry(settled).equals(settled);
 }

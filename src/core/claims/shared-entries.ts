@@ -6,7 +6,7 @@ import type { ClaimKey } from "../../resources/framework/claim.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { InstanceObjectIdentity } from "../objects/object-identity.ts";
 import { getPathClaims } from "../objects/path-conflicts.ts";
-import { applyEdit, type EntryEdit, emptyFile, getFileKey } from "./entry-conflicts.ts";
+import { applyEditOrKeep, type EntryEdit, emptyFile, getFileKey } from "./entry-conflicts.ts";
 import { type FileEditor, getFileEditors } from "./instance-claims.ts";
 
 type AddressedInstance = InstanceObjectIdentity & { readonly address: string };
@@ -38,7 +38,7 @@ const listEntries = <I extends AddressedInstance>(instance: I): readonly Entry<I
   });
 
 function writesEntry(editor: FileEditor<AddressedInstance>, { edit }: Entry<unknown>): boolean {
-  const content = applyEdit(editor, emptyFile);
+  const content = applyEditOrKeep(editor, emptyFile);
   return edit(content).equals(content);
 }
 

@@ -55,7 +55,7 @@ const accountSources = [
  * Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed.
  *
  * @param isRemoval whether the object is being removed. Emptying a directory does not affect the source of its files.
- * @param involved see `Decision.involves`. It is undefined for a removal.
+ * @param involved see `Decision.involvedPackages`. It is undefined for a removal.
  */
 export function getFootprint(
   type: string,

@@ -157,7 +157,7 @@ export const deferTrustRequirements = (
     return {
       error: toError(refusal),
       cause: { type: "paths", aspect: "trust" },
-      ifShared: {
+      ifUntrusted: {
         path,
         trustedUsers: ["root", getEffectiveUser(login), ...(owner === undefined ? [] : [owner])],
       },

@@ -93,10 +93,10 @@ test.each([
   ["directory", { path: "/srv/app", owner: "root", group: "app", mode: "0750" }, false],
   ["directory", { path: "/srv/other", owner: "app" }, false],
 ] as const)(
-  "reports an operation that needs a trusted path if an earlier step shares it: %s %j",
+  "reports an operation that needs a trusted path if an earlier step lets others modify it: %s %j",
   (kind, settings, fails) => {
-    const ifShared = { path: "/srv/app/tool", trustedUsers: ["root"] };
-    expect(failsAfter(planChange("create", kind, settings), { cause: { type: "paths" }, ifShared })).toBe(
+    const ifUntrusted = { path: "/srv/app/tool", trustedUsers: ["root"] };
+    expect(failsAfter(planChange("create", kind, settings), { cause: { type: "paths" }, ifUntrusted })).toBe(
       fails,
     );
   },
@@ -127,9 +127,13 @@ test.for([
 });
 
 /** Plans the creation of a step for a package, whose change involves the given other packages. */
-function planPackage(kind: string, name: string, involves?: readonly string[]): SequencedChange {
+function planPackage(kind: string, name: string, involvedPackages?: readonly string[]): SequencedChange {
   const change = planChange("create", kind, { id: name, name });
-  return { ...change, resource: name, decision: { ...change.decision, ...(involves && { involves }) } };
+  return {
+    ...change,
+    resource: name,
+    decision: { ...change.decision, ...(involvedPackages && { involvedPackages }) },
+  };
 }
 
 test.each<[string, boolean, SequencedChange]>([

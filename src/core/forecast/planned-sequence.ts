@@ -16,7 +16,7 @@ import { findBlockedRemovals } from "./blocked-removals.ts";
 import { type Footprint, getFootprint, indexDeletedFiles, mayAffect, usesObject } from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
 import { amendsFile, createPrerequisiteCheck } from "./removed-prerequisites.ts";
-import { asConsequence, sharesPath } from "./shared-paths.ts";
+import { asConsequence, makesPathUntrusted } from "./untrusted-paths.ts";
 
 /** A planned change and its position in the apply. Its values must not have sensitivity marks. */
 export interface SequencedChange extends PlannedObjectChange {
@@ -99,12 +99,13 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
 function confirmApplyErrors(change: SequencedChange, modifications: Modifications): readonly Diagnostic[] {
   if (change.deferredErrors === undefined) return [];
   const own = toModification(change, false);
-  return change.deferredErrors.flatMap(({ error, cause, ifShared, ifUsed }) => {
+  return change.deferredErrors.flatMap(({ error, cause, ifUntrusted, ifUsed }) => {
     if (announcesFailure(error) && modifications.hostCount > 1) return [];
-    if (ifShared === undefined && !ifUsed) return modifications.mayAffect(own, cause) ? [] : [error];
+    if (ifUntrusted === undefined && !ifUsed) return modifications.mayAffect(own, cause) ? [] : [error];
     const earlier = modifications.listEarlier(own);
-    if (ifShared === undefined) return earlier.some((one) => usesObject(one, own.footprint)) ? [error] : [];
-    return earlier.some((one) => sharesPath(one, ifShared)) ? [asConsequence(error)] : [];
+    if (ifUntrusted === undefined)
+      return earlier.some((one) => usesObject(one, own.footprint)) ? [error] : [];
+    return earlier.some((one) => makesPathUntrusted(one, ifUntrusted)) ? [asConsequence(error)] : [];
   });
 }
 
@@ -210,7 +211,7 @@ const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean
   isRemoval,
   footprint: isRemoval
     ? getFootprint(change.type, change.before, change.realNames, true)
-    : getFootprint(change.type, change.after, change.realNames, false, change.decision.involves),
+    : getFootprint(change.type, change.after, change.realNames, false, change.decision.involvedPackages),
 });
 
 /** The objects that a plan creates or updates, including the idle ones. They are indexed by host on first use. */

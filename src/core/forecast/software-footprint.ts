@@ -27,7 +27,7 @@ export const packageDatabases = [
 ];
 
 /** Returns the packages, other than its own, that a planned change involves, or undefined if they are not known. */
-export function listInvolvedPackages(
+export function forecastInvolvedPackages(
   { reach, involves }: AnyStepImplementation,
   object: PlainObject,
   found: ReadResult<unknown>,
@@ -39,7 +39,7 @@ export function listInvolvedPackages(
 /**
  * Returns the packages that a step involves, or undefined if it may involve any package.
  *
- * @param involved the result of {@link listInvolvedPackages}
+ * @param involved the result of {@link forecastInvolvedPackages}
  */
 export function getSoftwareFootprint(
   { type, reach }: AnyStepImplementation,

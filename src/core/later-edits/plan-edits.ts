@@ -31,7 +31,7 @@ export function getPlanSchema(
 }
 
 /** Returns the normalised paths of the files that a stored step has delivered and later steps have edited. */
-export const listEditedFiles = (
+export const listEditedDeliveries = (
   schema: ResourceSchema,
   stored: Value,
   privateData: Uint8Array,

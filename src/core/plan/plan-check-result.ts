@@ -37,7 +37,7 @@ export interface PlanCheckResult {
   readonly needsNoOperation?: boolean;
   /** See `Decision.needsNoOperationIfShared`. */
   readonly needsNoOperationIfShared?: boolean;
-  readonly involves?: Decision["involves"];
+  readonly involvedPackages?: Decision["involvedPackages"];
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */
   readonly removalErrors?: readonly Diagnostic[];

@@ -41,7 +41,7 @@ import {
   forecastOperations,
   listExpectedErrors,
 } from "../forecast/forecast-apply.ts";
-import { listInvolvedPackages } from "../forecast/software-footprint.ts";
+import { forecastInvolvedPackages } from "../forecast/software-footprint.ts";
 import { hostError, hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import {
   concealLaterEdits,
@@ -176,7 +176,7 @@ export async function checkPlan(
         (!hasLaterEdits(prior, planned) ||
           hasCompleteEdits(getEditHistory(context, kind, prior, planned, priorPrivate))),
       needsNoOperationIfShared: ifShared?.length === 0,
-      involves: listInvolvedPackages(kind, object, found),
+      involvedPackages: forecastInvolvedPackages(kind, object, found),
       deferredErrors:
         object.when instanceof Unknown
           ? []

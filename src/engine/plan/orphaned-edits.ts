@@ -2,7 +2,7 @@
  * @module Finds the edits that outlive the step that delivered their file. Removing that step deletes the file, so such
  * an edit is replaced. It then creates the file again, and records that it did.
  */
-import { isKeptOnRemoval, listEditedFiles } from "../../core/index.ts";
+import { isKeptOnRemoval, listEditedDeliveries } from "../../core/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -35,7 +35,10 @@ export function createOrphanedEditFinder({
     .flatMap((instances) => [...instances.values()])
     .filter(({ resource, subject }) => selection.includes(resource, subject))
     .flatMap((stored) =>
-      listEditedFiles(stored.type.schema, stored.object, stored.private).map((path) => ({ stored, path })),
+      listEditedDeliveries(stored.type.schema, stored.object, stored.private).map((path) => ({
+        stored,
+        path,
+      })),
     );
   const byFile = groupBy(deliveries, ({ stored, path }) => getFileKey(stored, path));
   const findDeliveries = (edit: RefreshedInstance) => {
@@ -66,7 +69,7 @@ export function createOrphanedEditFinder({
       if (found.some(({ stored }) => isPlannedLater(stored.resource))) return false;
       const delivers = (one: PlannedInstance) =>
         (one.decision.action !== "none" || found.some(({ stored }) => stored === one.existing)) &&
-        mayContain(one.planned, found[0]!.path);
+        mayDeliver(one.planned, found[0]!.path);
       const hasEnded = earlier.every((address) => {
         // A resource is missing if its plan has failed.
         const instances = planned.get(address);
@@ -86,7 +89,7 @@ function getOwnPath(object: Value): string | undefined {
   return typeof path === "string" ? removeExtraSlashes(path) : undefined;
 }
 
-function mayContain(deliverer: Value, path: string): boolean {
+function mayDeliver(deliverer: Value, path: string): boolean {
   const root = getOwnPath(deliverer);
   return (
     !wasSkipped(getFields(deliverer)) && (root === undefined || getDeliveredName(root, path) !== undefined)

@@ -19,7 +19,7 @@ export interface SideEffects {
   /** For a removal that only deletes an empty directory, some of the paths that the directory contains now. */
   readonly obstacles?: readonly string[];
   /** For an update that only changes or deletes existing paths, those paths. It has nothing to do once they are gone. */
-  readonly subjects?: readonly string[];
+  readonly pendingPaths?: readonly string[];
 }
 
 /**

@@ -242,7 +242,7 @@ function listReleasedEntries(
   return {
     text: [],
     removes: [],
-    subjects: names.map((name) => `${removeExtraSlashes(planned.path)}/${name}`),
+    pendingPaths: names.map((name) => `${removeExtraSlashes(planned.path)}/${name}`),
   };
 }
 

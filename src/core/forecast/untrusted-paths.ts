@@ -10,9 +10,9 @@ import type { DeferredError } from "../provider.ts";
 import type { Footprint } from "./footprint.ts";
 
 /** Checks whether applying a step is certain to let an untrusted user modify a path or one of its parents. */
-export const sharesPath = (
+export const makesPathUntrusted = (
   { claims }: Footprint,
-  { path, trustedUsers }: NonNullable<DeferredError["ifShared"]>,
+  { path, trustedUsers }: NonNullable<DeferredError["ifUntrusted"]>,
 ): boolean =>
   claims.some(
     (claim) => isWithin(removeExtraSlashes(path), claim.written) && grantsWriteAccess(claim, trustedUsers),
