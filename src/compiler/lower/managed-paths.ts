@@ -137,11 +137,29 @@ function encodeManagedPath(
 ): readonly Expression[] {
   if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
   const target = occupies((name) => readLiteralSetting(step, name))?.leadsTo;
-  if (target !== undefined) return [path, withSuffix(path, linkTargetSeparator + target, build)];
+  if (target !== undefined) return [path, encodeLinkTarget(step, path, target, build)];
   const recurses =
     step.kind?.schema.attributes.managed !== undefined &&
     findPossiblyTrueArgument(step, "recurse") !== undefined;
   return [recurses ? withSuffix(path, "/", build) : path];
+}
+
+/**
+ * Encodes the configured target of a link. It takes the place of the current target only if the step always sets the
+ * link. Otherwise the link may keep its current target, so the configured one is listed as an ordinary path.
+ */
+function encodeLinkTarget(
+  { when, drift, lifecycle, ignoreErrors, runOnce, runOn }: StepDeclaration,
+  path: Expression,
+  target: string,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const isEnforced =
+    !runOnce && [when, drift, lifecycle, ignoreErrors, runOn].every((one) => one === undefined);
+  if (isEnforced) return withSuffix(path, linkTargetSeparator + target, build);
+  return target.startsWith("/")
+    ? build.string(target)
+    : build.template(build.call("dirname", path), `/${target}`);
 }
 
 /** Returns the value of a setting if it is a literal string, null if it is unset, and undefined otherwise. */

@@ -52,6 +52,16 @@ describe("a step that purges a directory", () => {
   });
 
   it.each([
+    ["when = false", "/etc/d/t", '"/etc/d/t"'],
+    ['drift {\nignore = ["target"]\n}', "t", 'dirname("/etc/d/s")'],
+  ])("also preserves the current target of a link with %j", (argument, target, entry) => {
+    const link = `step "s" {\n${argument}\nlink {\npath = "/etc/d/s"\ntarget = "${target}"\n}\n}`;
+    const { managed } = compile(`${purge()}\n${link}`);
+    expect(managed).toContain(entry);
+    expect(managed).not.toContain("->");
+  });
+
+  it.each([
     ['limits {\nname = "a"\ndomain = "*"\n}', '["/etc/security/limits.d/a.conf"]'],
     ['tree {\npath = "/etc/d/t"\nsource = "t"\n}', '["/etc/d/t", "/etc/d/t/**"]'],
     ['template {\npath = "/etc/d/t"\nsource = "t"\n}', '["/etc/d/t"]'],
