@@ -128,6 +128,8 @@ export type ProblemCause =
   | { readonly type: "unknown" }
   /** The packages that the step involves. */
   | { readonly type: "software" }
+  /** The packages that the repositories offer, and their dependencies. */
+  | { readonly type: "repositories" }
   | {
       readonly type: "paths";
       /** Whether a change to the groups of the effective user could also remove the cause. Defaults to false. */

@@ -31,6 +31,8 @@ export interface Footprint {
   readonly paths: readonly string[];
   /** Limits the effect on packages of a step that can change anything else. */
   readonly software?: SoftwareFootprint | undefined;
+  /** Whether the object is an enabled package repository. It is only set if the reach limits the effect on packages. */
+  readonly offersPackages?: boolean;
   /** The users and groups that the step creates. */
   readonly accounts: readonly string[];
   /** The step's requirements for the paths that it manages. The list is empty if `reach` is undefined. */
@@ -77,7 +79,11 @@ export function getFootprint(
   if (kind.reach === "containers")
     return { ...unlimited, reach: kind.reach, objects: kind.claims?.(plainObject(object), realNames) ?? [] };
   if (kind.reach === "software" || kind.reach === "configuration" || kind.reach === "repositories")
-    return { ...unlimited, software: getSoftwareFootprint(kind, String(fields!.get("id")!.data), involved) };
+    return {
+      ...unlimited,
+      software: getSoftwareFootprint(kind, String(fields!.get("id")!.data), involved),
+      offersPackages: kind.reach === "repositories" && fields!.get("enabled")?.data !== false,
+    };
   const claims = getPathClaims({
     type: { name: type, schema: kind.schema },
     planned: object,
@@ -161,6 +167,10 @@ function mayAffectSoftware(change: Footprint, step: SoftwareFootprint): boolean 
   return change.reach === undefined || mayOverlap(change.paths, packageDatabases);
 }
 
+/** Checks whether a change can alter the packages that are available. Installing or removing a package does not. */
+const mayAffectRepositories = ({ offersPackages, reach, paths }: Footprint): boolean =>
+  offersPackages ?? (reach === undefined || mayOverlap(paths, ["/etc/apt", ...packageDatabases]));
+
 /**
  * Checks whether a change on the same host can affect the given aspect of a later step.
  *
@@ -173,6 +183,7 @@ export function mayAffect(
   isRemoval: boolean,
 ): boolean {
   if (cause.type === "software" && change.software?.changesCandidates) return true;
+  if (cause.type === "repositories") return mayAffectRepositories(change);
   if (step.software?.names.length && (cause.type === "paths" || cause.type === "software"))
     return mayAffectSoftware(change, step.software);
   if (change.reach === undefined) return true;

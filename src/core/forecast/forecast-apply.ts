@@ -138,6 +138,7 @@ export function deferError(
   if (keys.length > 0) return { error, cause: { type: "objects", keys } };
   if (accountErrorCodes.has(error.code)) return { error, cause: { type: "account" } };
   if (softwareErrorCodes.has(error.code)) return { error, cause: { type: "software" } };
+  if (error.code === "absent-package-required") return { error, cause: { type: "repositories" } };
   // Whether another user than root can read a path also depends on that user's groups.
   const dependsOnGroups = found.state === "unreadable" && getEffectiveUser(login) !== "root";
   if (!pathErrorCodes.has(error.code)) return { error, cause: { type: "unknown" } };

@@ -186,3 +186,20 @@ test.each([
     expect(confirmForecasts([other, directory]).blocked.has(directory)).toBe(isKept);
   },
 );
+
+test.each<[string, boolean, SequencedChange]>([
+  ["the absent package", true, planPackage("package", "lib")],
+  ["an unrelated file", true, planChange("create", "file", { path: "/srv/x" })],
+  ["a disabled repository", true, planChange("create", "repository", { id: "one", enabled: false })],
+  ["a repository", false, planChange("create", "repository", { id: "one" })],
+  ["a source list", false, planChange("create", "file", { path: "/etc/apt/sources.list" })],
+  ["a command", false, planChange("create", "command", { id: "command", run: "true" })],
+])("reports an absent dependency after a change to %s: %s", (_, fails, earlier) => {
+  const error = errorDiagnostic("absent-package-required", "Dependency is declared absent", "");
+  const step: SequencedChange = {
+    ...planPackage("package", "demo", ["lib"]),
+    predecessors: [earlier.resource],
+    deferredErrors: [{ error, cause: { type: "repositories" } }],
+  };
+  expect(confirmForecasts([earlier, step]).failing.has(step)).toBe(fails);
+});

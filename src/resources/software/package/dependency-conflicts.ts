@@ -4,10 +4,9 @@
  */
 import {
   type Diagnostic,
-  errorAt,
   knownStrings,
-  markBlocking,
   type Planned,
+  persistentErrorAt,
   raw,
   type Script,
   script,
@@ -50,7 +49,10 @@ done`
 done`;
 }
 
-/** Rejects an installation that needs a package which another step keeps absent, because the two would never converge. */
+/**
+ * Rejects an installation that needs a package which another step keeps absent, because the two would never converge.
+ * An earlier step can resolve the error by adding a repository with a version that has other dependencies.
+ */
 export function checkAbsentDependencies(
   planned: Planned<PackageSettings>,
   simulation: PackageDryRunResult | undefined,
@@ -58,13 +60,11 @@ export function checkAbsentDependencies(
   if (isRemoval(planned) || simulation?.conflicts === undefined) return [];
   const [own, needed] = [simulation.of.join(", "), simulation.conflicts.join(", ")];
   return [
-    markBlocking(
-      errorAt(
-        getNameSetting(planned),
-        "absent-package-required",
-        "Dependency is declared absent",
-        `The package manager cannot install ${own} without ${needed}, which another package step in this circuit removes. The host cannot satisfy both steps. Remove one of them.`,
-      ),
+    persistentErrorAt(
+      getNameSetting(planned),
+      "absent-package-required",
+      "Dependency is declared absent",
+      `The package manager cannot install ${own} without ${needed}, which another package step in this circuit removes. The host cannot satisfy both steps. Remove one of them.`,
     ),
   ];
 }
