@@ -13,11 +13,13 @@
 import {
   type Config,
   checkPresence,
+  type DeleteRequest,
   type Diagnostic,
   defineStep,
   errorAt,
   filePartHooks,
   knownStrings,
+  listSharedNames,
   nameImport,
   occupiesSystemFilePart,
   type Stored,
@@ -27,6 +29,8 @@ import { findOwnAliases, haveEquivalentItems, hostsFile, hostsPart } from "./edi
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
 
 const file = filePartHooks(hostsPart);
+
+const tableSegment = `host table:${hostsFile}`;
 
 export const hostsEntryKind = defineStep({
   name: "hosts_entry",
@@ -45,13 +49,24 @@ export const hostsEntryKind = defineStep({
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
     paths: [{ pattern: hostsFile, occupies: occupiesSystemFilePart(hostsPart) }],
+    // The claim on the table as a whole makes the names of all other steps part of a request's `shared`.
+    claims: ({ settings: { name, state } }) =>
+      state === "absent"
+        ? []
+        : [
+            { key: [tableSegment], value: "", setting: "name" },
+            { key: [tableSegment, `host name:${name.toLowerCase()}`], setting: "name" },
+          ],
   },
-  apply: ({ desired, facts, prior }) =>
-    file.apply({ facts, desired: prior === undefined ? desired : withOwnAliases(desired, facts) }),
+  apply: ({ desired, facts, prior, shared }) =>
+    file.apply({
+      facts,
+      desired: prior === undefined ? desired : withOwnAliases(desired, { facts, shared }),
+    }),
   delete: ({ prior, ...request }) =>
     file.delete({
       ...request,
-      prior: prior.on_remove === "delete" ? prior : withOwnAliases(prior, request.facts),
+      prior: prior.on_remove === "delete" ? prior : withOwnAliases(prior, request),
     }),
   import: nameImport,
 });
@@ -59,14 +74,19 @@ export const hostsEntryKind = defineStep({
 /**
  * Fills in omitted `aliases` from the host, so that they move and disappear together with the name. An earlier
  * configuration or another step for the same name may have written them, and no step would remove them otherwise.
+ * The aliases stay in place if another step declares one of them as its name.
  */
-const withOwnAliases = <S extends Pick<Stored<HostsEntrySettings>, "name" | "aliases" | "state">>(
+function withOwnAliases<S extends Pick<Stored<HostsEntrySettings>, "name" | "aliases" | "state">>(
   settings: S,
-  { content }: TextFile,
-): S =>
-  settings.aliases !== null || settings.state === "absent" || content === undefined
+  { facts: { content }, shared }: Pick<DeleteRequest<HostsEntrySettings, TextFile>, "facts" | "shared">,
+): S {
+  if (settings.aliases !== null || settings.state === "absent" || content === undefined) return settings;
+  const aliases = findOwnAliases(content, settings);
+  const declared = listSharedNames(shared, "host name");
+  return aliases?.some((alias) => declared.includes(alias.toLowerCase()))
     ? settings
-    : { ...settings, aliases: findOwnAliases(content, settings) };
+    : { ...settings, aliases };
+}
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
 
