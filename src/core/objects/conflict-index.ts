@@ -140,7 +140,7 @@ export function findConflicts(
     ...findPurgeConflicts(claims),
     ...findDeliveryConflicts(claims),
     ...findAclMaskConflicts(claims),
-    ...(isCompletePlan ? findMovedFileConflicts(claims) : []),
+    ...(isCompletePlan ? findMovedFileConflicts(claims, instances) : []),
     ...findUnlistedFileConflicts(claims),
   ];
   // Two steps with the same ID usually have conflicting claims or edits as well, which would repeat the error.

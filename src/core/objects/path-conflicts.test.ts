@@ -225,6 +225,13 @@ describe("the program of an alternative", () => {
     ["must be absent", 1, [plannedInstance("absent", "n", { path: "/srv/x" })]],
     ["is diverted without being moved", 0, [divert({ rename: false })]],
     ["is diverted and replaced", 0, [divert(), file()]],
+    ["is already diverted", 0, [{ ...divert(), decision: { action: "create", found: "as_wanted" } }]],
+    ["is diverted before a command", 0, [divert(), command({ creates: null })]],
+    [
+      "is diverted after a command",
+      1,
+      [command({ creates: null }), plannedInstance("divert", "v", { path: "/srv/x" }, ["conn3x_command.c"])],
+    ],
   ])("%s: %i conflicts", (_, count, others) => {
     expect(findConflicts([...others, alternative])).toHaveLength(count);
   });
