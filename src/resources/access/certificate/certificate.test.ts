@@ -1,4 +1,8 @@
-import { expect, test } from "vitest";
+import { spawnSync } from "node:child_process";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { certificateKind } from "./certificate.ts";
@@ -78,4 +82,18 @@ test("refuses to generate a key in a directory that other users can change, unle
   const found = present(facts({ isKeyDirectoryShared: true }));
   expect(certificateKind.operate(certificateStep(), found)).toMatchObject([{ code: "file-change-blocked" }]);
   expect(certificateKind.operate(certificateStep({ key_owner: "app" }), found)).toHaveLength(2);
+});
+
+test.each([
+  ["1777", "new/a.key", ""],
+  ["1777", "a.key", "shared"],
+  ["0777", "new/a.key", "shared"],
+])("in a directory with mode %s, reports the missing key %s as %j", (mode, name, output) => {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-key-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  chmodSync(directory, mode);
+  const step = certificateStep({ key_path: join(directory, name) });
+  const probe = certificateKind.followUp!.buildProbe(facts(), step, "plan_create");
+  const input = probe?.type === "script" ? probe.script.text : "echo no script";
+  expect(spawnSync("sh", { input, encoding: "utf8" }).stdout).toBe(output);
 });
