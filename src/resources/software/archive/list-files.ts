@@ -35,13 +35,15 @@ export function listArchiveFiles(
     };
   if (source === undefined) return undefined;
   // A file with another checksum is not the planned archive. An earlier step may still replace it.
+  // The checksum does not make the source trusted, because another user could swap the file after it has been verified.
   const checksum = definiteValue(settings.checksum);
   return {
     script: script`${programCheckFunctions}
 ${walkFunctions}
 archive=${source}
 [ -f "$archive" ] || exit
-${checksum === undefined ? requireTrustedSource(source) : verifyChecksum(checksum, raw('"$archive"'))}
+${requireTrustedSource(source)}
+${checksum === undefined ? raw("") : verifyChecksum(checksum, raw('"$archive"'))}
 unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
 export LC_ALL=C.UTF-8
 if [ "$(od -An -tx1 -N2 "$archive" | tr -d ' \n')" = 504b ]; then unzip -Z -1 "$archive"; else tar -tf "$archive"; fi`,
