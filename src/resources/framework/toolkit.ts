@@ -73,6 +73,7 @@ export {
 export { requireTrustedCwd } from "./paths/trusted-cwd.ts";
 export {
   describeUntrustedEntry,
+  getPrivateFileRequirement,
   parseUntrustedOwner,
   refusePrivateFile,
   refuseSharedPath,

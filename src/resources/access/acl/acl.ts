@@ -10,7 +10,6 @@
  * See ansible-collections/ansible.posix#592, #688.
  */
 
-import { posix } from "node:path";
 import {
   asRefusal,
   type CheckRequest,
@@ -23,6 +22,7 @@ import {
   enterDirectory,
   errorAt,
   forEachPinnedEntry,
+  getPrivateFileRequirement,
   missingProgramError,
   type Operation,
   type PartialValues,
@@ -281,10 +281,7 @@ c3x_act() { ${onlyRevokes ? requireReadAccess(numeric) : raw("")}${buildEditComm
     script: editScript,
     purpose,
     dedicatedChannel: editScript !== pathScript,
-    ...(privateFile &&
-      (privateFile.mode & 0o040) === 0 && {
-        needsTrustedPath: { path: posix.dirname(path), owner: privateFile.owner, refusal },
-      }),
+    needsTrustedPath: privateFile && getPrivateFileRequirement(path, privateFile, refusal),
   }));
 }
 

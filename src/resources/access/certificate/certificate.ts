@@ -22,6 +22,7 @@ import {
   definiteValue,
   describeEach,
   errorAt,
+  getPrivateFileRequirement,
   hasAnyChange,
   knownStrings,
   listOldValues,
@@ -320,20 +321,17 @@ function getKeyRequirement(
   { key }: CertificateFacts,
 ): ScriptOperation["needsTrustedPath"] {
   const { key_path: keyPath } = desired;
-  if (keyPath === null || (key === undefined ? !hasDefaultOwnership(desired) : (key.mode & 0o040) !== 0))
-    return undefined;
+  if (keyPath === null) return undefined;
   const remedy =
     key === undefined
       ? "Set key_owner to the owner of the directory, or choose another key_path."
       : "A key in a user's directory must belong to that user. Check the key and change its owner manually, or choose another key_path.";
-  return {
-    path: posix.dirname(keyPath),
-    owner: key?.owner,
-    refusal: refuseSharedPath(
-      "Cannot use the private key",
-      `${keyPath} could be replaced with another key, because other users can change its directory. ${remedy}`,
-    ),
-  };
+  const refusal = refuseSharedPath(
+    "Cannot use the private key",
+    `${keyPath} could be replaced with another key, because other users can change its directory. ${remedy}`,
+  );
+  if (key !== undefined) return getPrivateFileRequirement(keyPath, key, refusal);
+  return hasDefaultOwnership(desired) ? { path: posix.dirname(keyPath), refusal } : undefined;
 }
 
 /**

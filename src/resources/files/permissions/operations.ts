@@ -1,11 +1,11 @@
 /** @module Safely sets the mode, owner and group of a file or directory that a hostile user may control. */
 
-import { posix } from "node:path";
 import {
   changePinnedPath,
   type Desired,
   definiteValue,
   formatMode,
+  getPrivateFileRequirement,
   lines,
   type Operation,
   type PathFacts,
@@ -45,7 +45,6 @@ export function setPermissions(
   const exposes = change.operation === "give" || (bits & ~target.mode & 0o077) !== 0;
   const refusal = refusePrivateFile(path);
   if (exposes && target.hidden) return [refusal];
-  const mayBeHidden = target.kind === "file" && (target.mode & 0o040) === 0;
   const changesOwner = planMetadataChange({ ...desired, mode: null }, target) !== undefined;
   const newSetId = bits & setIdBits & (changesOwner ? setIdBits : ~target.mode);
   const action = lines([
@@ -64,8 +63,7 @@ export function setPermissions(
       script: changePinnedPath(path, action, change.operation),
       purpose,
       dedicatedChannel: false,
-      ...(exposes &&
-        mayBeHidden && { needsTrustedPath: { path: posix.dirname(path), owner: target.owner, refusal } }),
+      needsTrustedPath: exposes ? getPrivateFileRequirement(path, target, refusal) : undefined,
     },
   ];
 }

@@ -5,9 +5,10 @@
  * files (`fs.protected_regular` in proc_sys_fs(5)).
  */
 
+import { posix } from "node:path";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
-import type { Refusal } from "../operation.ts";
+import type { Refusal, TrustedPathRequirement } from "../operation.ts";
 import type { Sections } from "../query-output-sections.ts";
 import type { PathFacts } from "./path-facts.ts";
 import { type MetadataSettings, matchesPrincipal } from "./settings.ts";
@@ -88,6 +89,17 @@ export const refusePrivateFile = (path: string): Refusal =>
     "Cannot give access to a private file",
     `${path} is a private file that another user may have moved to this path, because that user can write to its directory or to a parent of it. Remove that write access, or check the file and change it manually.`,
   );
+
+/**
+ * Returns the requirement for reading a file or giving access to it: no user other than its owner may be able to move it
+ * into place. Returns undefined if the file's group can read it, because that user may be a member.
+ */
+export const getPrivateFileRequirement = (
+  path: string,
+  { kind, mode, owner }: PathFacts,
+  refusal: Refusal,
+): TrustedPathRequirement | undefined =>
+  kind === "file" && (mode & 0o040) === 0 ? { path: posix.dirname(path), owner, refusal } : undefined;
 
 /**
  * Returns an error if a step would write to a file that an untrusted user may have pre-created. If `owner` is set, only
