@@ -262,7 +262,7 @@ function setEntry(
   const edit = { entry: numeric, permissions, removesDefaultAcl };
   // Removing an entry that already grants read access cannot expose a private file.
   const onlyRevokes =
-    permissions === undefined && facts.isPrivate === true && effective?.startsWith("r") === true;
+    permissions === undefined && facts.deniesOthers === true && effective?.startsWith("r") === true;
   const privateFile = onlyRevokes ? undefined : facts.privateFile;
   const refusal = refusePrivateFile(path);
   if (privateFile?.hidden) return [refusal];

@@ -42,8 +42,8 @@ export interface AclFacts {
   readonly needsDefaultAcl: boolean;
   /** Whether any file or subdirectory lacks the desired ACL entry. It is only checked if `recurse` is set. */
   readonly differsBelow?: boolean;
-  /** Whether the path is a file that not every user can read. */
-  readonly isPrivate?: boolean;
+  /** Whether the path is a file whose `other` entry denies read access. */
+  readonly deniesOthers?: boolean;
   /** The metadata of a private file, which shows whether an attacker may have moved it here. Only a plan reads this. */
   readonly privateFile?: PathFacts;
 }
@@ -108,7 +108,7 @@ export const aclFacts: FactQuery<AclFacts, AclQueryKey, Planned<AclSettings>> = 
         facts: {
           ...(lacks && { lacks }),
           isDirectory: type === "directory",
-          ...(type === "file" && /^other::-/m.test(list) && { isPrivate: true }),
+          ...(type === "file" && /^other::-/m.test(list) && { deniesOthers: true }),
           numeric: numeric ?? entry,
           effective,
           masked: findMaskedEntries(list, numeric ?? entry),
@@ -151,8 +151,8 @@ $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit
  * millions of files. For a private file, a plan instead checks whether its ACL can be changed safely.
  */
 export const aclFollowUp: FollowUpHooks<AclSettings, AclFacts> = {
-  buildProbe({ facts: { lacks, isDirectory, isPrivate, numeric }, settings, purpose }) {
-    if (isPrivate && isPlanRead(purpose))
+  buildProbe({ facts: { lacks, isDirectory, deniesOthers, numeric }, settings, purpose }) {
+    if (deniesOthers && isPlanRead(purpose))
       return { type: "script", script: buildPathsScript([[settings.path, true]], false) };
     if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>
@@ -165,7 +165,7 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
     };
   },
   parse({ response: { status, stdout, stderr }, facts }) {
-    if (facts.isPrivate) {
+    if (facts.deniesOthers) {
       const [found] = parsePaths(stdout, [["", true]], false);
       return found?.state === "present" && found.facts.kind === "file"
         ? { ...facts, privateFile: found.facts }
