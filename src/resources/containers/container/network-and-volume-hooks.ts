@@ -80,6 +80,8 @@ export interface NetworkOrVolumeFacts<S> {
    * a change may require deletion.
    */
   readonly removalBlockers?: readonly string[];
+  /** The names of the containers that use the network or volume. They are queried with {@link removalBlockers}. */
+  readonly users?: readonly string[];
 }
 
 /**
@@ -103,8 +105,17 @@ interface NetworkOrVolumeDefinition<S, I> {
   readonly listRemovalBlockers?: (engine: string, name: string) => Script;
 }
 
-/** The end of a removal blocker that names a container. */
-const inUse = " uses it";
+/** Precedes the name of a container in the output of the query for removal blockers. */
+const userPrefix = "container:";
+
+const describeUser = (name: string): string => `the container ${name} uses it`;
+
+function parseRemovalBlockers(response: CommandResponse) {
+  const found = parseListOutput(response);
+  const users = found.flatMap((line) => (line.startsWith(userPrefix) ? [line.slice(userPrefix.length)] : []));
+  const others = found.filter((line) => !line.startsWith(userPrefix));
+  return { users, removalBlockers: [...users.map(describeUser), ...others] };
+}
 
 /** Returns the lifecycle hooks that the network and volume resources share. */
 export function defineRecreatableHooks<S extends SettingDeclarations, I>(
@@ -132,7 +143,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     if (purpose === "refresh" || facts.settings === undefined || !mayDelete) return undefined;
     const { engine } = facts;
     const { name }: Planned<NetworkOrVolumeSettings> = settings;
-    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format ${`the container {{.Names}}${inUse}`} || exit`;
+    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format ${`${userPrefix}{{.Names}}`} || exit`;
     return {
       type: "script",
       script: lines([users, ...(listRemovalBlockers ? [listRemovalBlockers(engine, name)] : [])]),
@@ -163,9 +174,9 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     prior: { readonly name: string };
     facts: Facts;
   }): readonly Operation[] {
-    const users = (facts.removalBlockers ?? []).filter((blocker) => blocker.endsWith(inUse));
+    const { users = [] } = facts;
     if (users.length === 0) return remove(name, facts);
-    const detail = `The ${noun} ${name} cannot be removed, because ${users.join(", and ")}. First remove the container or disconnect it from the ${noun}, or set on_remove = "keep".`;
+    const detail = `The ${noun} ${name} cannot be removed, because ${users.map(describeUser).join(", and ")}. First remove the container or disconnect it from the ${noun}, or set on_remove = "keep".`;
     return [{ do: "refuse", code: "object-in-use", summary: "Object is in use", detail }];
   }
 
@@ -197,7 +208,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
         buildProbe: queryRemovalBlockers,
         parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
           ...facts,
-          removalBlockers: parseListOutput(response),
+          ...parseRemovalBlockers(response),
         }),
       },
       exists: ({ facts }: { facts: Facts }) => facts.settings !== undefined,

@@ -70,10 +70,11 @@ test("removes the volume only if on_remove is delete", () => {
 });
 
 test.each([
-  ["the container web uses it", "object-in-use"],
+  ["container:web", "object-in-use"],
   ["it may contain data", "remove the volume"],
-])("decides on a removal if %s", (blocker, expected) => {
-  const found = present({ ...(parse(existing).facts as object), removalBlockers: [blocker] });
+])("decides on a removal if the host reports %j", (blocker, expected) => {
+  const response = { status: 0, stdout: Buffer.from(`${blocker}\n`), stderr: Buffer.alloc(0) };
+  const found = present(kind.followUp!.parse(response, parse(existing).facts));
   expect(summarize(kind.remove(volume({ on_remove: "delete" }), found))).toEqual([expected]);
 });
 
