@@ -214,8 +214,8 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
 }
 
 /**
- * Warns about locally edited files. This is not an error, because an edit on one host must not block the plan for all
- * other hosts. The core turns it into an error if the plan changes no other host.
+ * Reports locally edited files. The diagnostic is a warning while the plan also changes other hosts, so that they can
+ * proceed. Otherwise the core turns it into an error.
  */
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
   const files = checkout === undefined || checkout.isInterrupted ? [] : listEditedFiles(checkout, undefined);
