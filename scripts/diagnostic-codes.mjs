@@ -119,6 +119,19 @@ function literalText(node) {
   return typeof node.value === "string" ? node.value : undefined;
 }
 
+/** Returns the expressions of a summary. A parameter stands for the arguments with which its function is called. */
+function summaryExpressions(node, source, sources) {
+  const helper = node.type === "Identifier" ? findDeclaration(node) : undefined;
+  const position = helper?.params?.findIndex(({ name }) => name === node.name) ?? -1;
+  const name = position === -1 ? undefined : functionName(helper);
+  if (name === undefined) return alternatives(node);
+  const importsHelper = ({ type, imported }) => type === "ImportSpecifier" && imported.name === name;
+  return sources
+    .filter((other) => other === source || other.nodes.some(importsHelper))
+    .flatMap(({ nodes }) => nodes.filter(({ callee }) => callee?.name === name))
+    .flatMap((call) => call.arguments.slice(position, position + 1).flatMap(alternatives));
+}
+
 /** Returns the name of the top-level function or constant that contains a node. */
 export function topLevelName(node) {
   if (node.parent.type !== "Program") return topLevelName(node.parent);
@@ -136,7 +149,9 @@ export function findDiagnosticCodes() {
   return sources.flatMap((source) =>
     codeExpressions(source, positionsByFile, sharedPositions).flatMap(([code, summary]) => {
       const codes = alternatives(code);
-      const summaries = summary === undefined ? [] : alternatives(summary).map(literalText);
+      if (codes.every(isPassedOn)) return [];
+      const summaries =
+        summary === undefined ? [] : summaryExpressions(summary, source, sources).map(literalText);
       return codes.flatMap((node, i) => {
         if (isPassedOn(node)) return [];
         const own = codes.length === summaries.length ? [summaries[i]] : summaries;

@@ -17,6 +17,11 @@ describe("diagnostic codes", () => {
     expect(uses.filter(({ code }) => !/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(code))).toEqual([]);
   });
 
+  test("have the summaries that are passed to a helper function", () => {
+    const blocked = uses.filter(({ code }) => code === "file-change-blocked");
+    expect(blocked.flatMap(({ summaries }) => summaries)).toContain("Cannot grant capabilities");
+  });
+
   // Users match on codes. If the difference removes a code, that is a breaking change and belongs in the changelog.
   test("match the published list, which npm run docs regenerates", () => {
     const published = readFileSync(new URL("../../docs/reference/diagnostics.md", import.meta.url), "utf8");
