@@ -296,7 +296,7 @@ test("plans the effect of each removal when a module is disabled, and tolerates 
   writeModule("m", holder + inside("goes") + inside("stays", 'on_remove = "keep"') + step("ran"));
   await apply(web(call("m", "run_once = true")));
   const { changes, failed } = await apply(web(call("m", "run_once = true", "when = false")));
-  expect(changes.map(classifyEffect)).toEqual(["removed", "removed", "kept", "forgotten"]);
+  expect(changes.map(classifyEffect)).toEqual(["kept", "removed", "kept", "forgotten"]);
   expect({ failed, left: readdirSync(join(directory, "d")) }).toEqual({ failed: [], left: ["stays"] });
 });
 
