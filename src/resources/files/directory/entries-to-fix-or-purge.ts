@@ -202,8 +202,9 @@ function releasesEntries(diff: SettingsDiff<DirectorySettings>): boolean {
   );
   const path = diff.prior("path");
   if (diff.creating || !searches || !diff.hasChange("managed")) return false;
+  const purpose = diff.get("purge") === false ? "recurse" : "purge";
   const [before, after] = [diff.prior("managed"), diff.get("managed")].map((entries) => {
-    const { paths, filled } = parseManagedPaths(knownStrings(entries));
+    const { paths, filled } = parseManagedPaths(knownStrings(entries), purpose);
     return [...paths, ...filled.map((one) => `${one}${subtreeSuffix}`)];
   });
   const remaining = new Set(after);

@@ -36,10 +36,11 @@ interface ManagedPaths {
 }
 
 /**
- * Parses the `managed` setting. The configured target of a link takes the place of its current target, so that the search
- * has the same result before and after the link is created or changed.
+ * Parses the `managed` setting. The current target of a `link` step is ignored, so that the search has the same result before
+ * and after the link is created or changed. A purge spares the configured target, because the link needs it. The step does
+ * not manage the owner or mode of that target, so `recurse` includes it.
  */
-export function parseManagedPaths(entries: readonly string[]): ManagedPaths {
+export function parseManagedPaths(entries: readonly string[], purpose: DirectorySearchPurpose): ManagedPaths {
   const [paths, filled, links] = [[] as string[], [] as string[], new Set<string>()];
   for (const entry of entries) {
     const separator = entry.indexOf(linkTargetSeparator);
@@ -47,7 +48,8 @@ export function parseManagedPaths(entries: readonly string[]): ManagedPaths {
       const [link, directory] = splitPath(entry.slice(0, separator));
       const target = entry.slice(separator + linkTargetSeparator.length);
       links.add(link);
-      paths.push(removeExtraSlashes(target.startsWith("/") ? target : `${directory}/${target}`));
+      if (purpose === "purge")
+        paths.push(removeExtraSlashes(target.startsWith("/") ? target : `${directory}/${target}`));
     } else if (entry.endsWith(subtreeSuffix)) filled.push(entry.slice(0, -subtreeSuffix.length));
     else paths.push(entry);
   }

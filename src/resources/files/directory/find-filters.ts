@@ -47,7 +47,7 @@ export function buildSearchScript(
 ): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
-  const spared = parseManagedPaths(knownStrings(managed));
+  const spared = parseManagedPaths(knownStrings(managed), searchPurpose);
   const keepPatterns = knownStrings(keep)
     .flatMap((one) => toRelativePath(one, directory))
     .flatMap((name) => [name, `${name}/*`]);
