@@ -7,7 +7,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
-import { describeInstance, diagnosticLocation, type PlannedInstance } from "./planned-instance.ts";
+import { describeInstance, diagnosticLocation, type PlannedInstance, precedes } from "./planned-instance.ts";
 
 /**
  * Returns an error for each new object whose directory an earlier step of the same run fills. If the directory is
@@ -36,8 +36,7 @@ function createsEntryBefore(other: PathRequirement, { path, instance }: PathRequ
   if (name === "" && (!other.fills || other.instance.type.name === instance.type.name)) return false;
   if (name !== "" && other.amends !== undefined && knownSetting(other.instance.planned, "create") !== true)
     return false;
-  const address = other.instance.loaded?.resource.address;
-  return address !== undefined && instance.loaded?.allPredecessors.includes(address) === true;
+  return precedes(other.instance, instance);
 }
 
 function occupiedDirectoryError(earlier: PathRequirement, directory: PathRequirement): Diagnostic {

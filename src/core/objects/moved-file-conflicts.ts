@@ -7,7 +7,13 @@ import { withAncestors } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { getFootprint } from "../forecast/footprint.ts";
 import { describePath, hasSensitivePath, type PathRequirement } from "./path-conflicts.ts";
-import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
+import {
+  describeInstance,
+  diagnosticLocation,
+  isSkipped,
+  type PlannedInstance,
+  precedes,
+} from "./planned-instance.ts";
 
 /**
  * Returns an error for each needed file that the plan moves away.
@@ -39,10 +45,6 @@ export function findMovedFileConflicts(
 /** Checks whether a step creates its object. Adopting or updating an object does not move the file again. */
 const createsObject = ({ decision }: PlannedInstance): boolean =>
   decision?.action !== "none" && decision?.action !== "update" && decision?.found === undefined;
-
-const precedes = (first: PlannedInstance, second: PlannedInstance): boolean =>
-  first.loaded !== undefined &&
-  second.loaded?.allPredecessors.includes(first.loaded.resource.address) === true;
 
 const mayRunBetween = (step: PlannedInstance, first: PathRequirement, last: PathRequirement): boolean =>
   !precedes(step, first.instance) && !precedes(last.instance, step);

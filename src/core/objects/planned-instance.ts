@@ -112,3 +112,8 @@ export function diagnosticLocation({ subject, loaded }: PlannedInstance) {
 /** Checks whether an instance reverts changes to a setting on the host. */
 export const isEnforced = ({ wanted, type, planned }: PlannedInstance, name: string): boolean =>
   (wanted ?? enforcedSettings(type.schema, planned)).has(name);
+
+/** Checks whether the configuration orders one instance before another. */
+export const precedes = (first: PlannedInstance, second: PlannedInstance): boolean =>
+  first.loaded !== undefined &&
+  second.loaded?.allPredecessors.includes(first.loaded.resource.address) === true;
