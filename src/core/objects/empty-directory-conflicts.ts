@@ -1,13 +1,11 @@
 /** @module Detects steps that put something into a directory before a step that needs it empty, such as a first clone. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import { hasSensitivePath, knownSetting, type PathRequirement } from "./path-conflicts.ts";
-import { describeInstance, diagnosticLocation, type PlannedInstance, precedes } from "./planned-instance.ts";
+import { createsObject, describeInstance, diagnosticLocation, precedes } from "./planned-instance.ts";
 
 /**
  * Returns an error for each new object whose directory an earlier step of the same run fills. If the directory is
@@ -21,12 +19,6 @@ export function findEmptyDirectoryConflicts(claims: readonly PathRequirement[]):
       const earlier = byHost.get(directory.host)!.find((other) => createsEntryBefore(other, directory));
       return earlier === undefined ? [] : [occupiedDirectoryError(earlier, directory)];
     });
-}
-
-function createsObject({ decision, existing }: PlannedInstance): boolean {
-  if (decision === undefined || decision.found !== undefined) return false;
-  const isEnabled = existing !== undefined && wasSkipped(getFields(existing.object));
-  return decision.action === "create" || decision.action === "replace" || isEnabled;
 }
 
 function createsEntryBefore(other: PathRequirement, { path, instance }: PathRequirement): boolean {

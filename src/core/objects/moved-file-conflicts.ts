@@ -8,6 +8,7 @@ import { at } from "../../values/path.ts";
 import { getFootprint } from "../forecast/footprint.ts";
 import { describePath, hasSensitivePath, type PathRequirement } from "./path-conflicts.ts";
 import {
+  createsObject,
   describeInstance,
   diagnosticLocation,
   isSkipped,
@@ -24,6 +25,7 @@ export function findMovedFileConflicts(
   claims: readonly PathRequirement[],
   instances: readonly PlannedInstance[],
 ): readonly Diagnostic[] {
+  // Adopting or updating an object does not move the file again.
   const movers = claims.filter(({ movesAway, instance }) => movesAway && createsObject(instance));
   if (movers.length === 0) return [];
   const byHost = groupBy(claims, ({ host }) => host);
@@ -41,10 +43,6 @@ export function findMovedFileConflicts(
     return isSupplied ? [] : [movedFileError(mover, user)];
   });
 }
-
-/** Checks whether a step creates its object. Adopting or updating an object does not move the file again. */
-const createsObject = ({ decision }: PlannedInstance): boolean =>
-  decision?.action !== "none" && decision?.action !== "update" && decision?.found === undefined;
 
 const mayRunBetween = (step: PlannedInstance, first: PathRequirement, last: PathRequirement): boolean =>
   !precedes(step, first.instance) && !precedes(last.instance, step);

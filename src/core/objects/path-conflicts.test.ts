@@ -218,7 +218,10 @@ describe("permissions of a path", () => {
 
 describe("the program of an alternative", () => {
   const alternative = plannedInstance("alternatives", "a", { name: "x", path: "/srv/x" });
-  const divert = (more: PlainObject = {}) => plannedInstance("divert", "v", { path: "/srv/x", ...more });
+  const divert = (more: PlainObject = {}, after?: readonly string[]) => ({
+    ...plannedInstance("divert", "v", { path: "/srv/x", ...more }, after),
+    decision: { action: "create" },
+  });
 
   test.each<[string, number, readonly PlannedInstance[]]>([
     ["is diverted", 1, [divert()]],
@@ -226,12 +229,20 @@ describe("the program of an alternative", () => {
     ["is diverted without being moved", 0, [divert({ rename: false })]],
     ["is diverted and replaced", 0, [divert(), file()]],
     ["is already diverted", 0, [{ ...divert(), decision: { action: "create", found: "as_wanted" } }]],
-    ["is diverted before a command", 0, [divert(), command({ creates: null })]],
+    ["is diverted by a step that is updated", 0, [{ ...divert(), decision: { action: "update" } }]],
     [
-      "is diverted after a command",
+      "is diverted by a step that becomes enabled",
       1,
-      [command({ creates: null }), plannedInstance("divert", "v", { path: "/srv/x" }, ["conn3x_command.c"])],
+      [
+        {
+          ...divert(),
+          decision: { action: "update" },
+          existing: { object: divert({ skipped: true }).planned },
+        },
+      ],
     ],
+    ["is diverted before a command", 0, [divert(), command({ creates: null })]],
+    ["is diverted after a command", 1, [command({ creates: null }), divert({}, ["conn3x_command.c"])]],
   ])("%s: %i conflicts", (_, count, others) => {
     expect(findConflicts([...others, alternative])).toHaveLength(count);
   });

@@ -25,6 +25,7 @@ import {
   diagnosticLocation,
   isSkipped,
   type PlannedInstance,
+  precedes,
 } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
@@ -266,10 +267,7 @@ function isIncompatible(a: PathRequirement, b: PathRequirement): boolean {
   if (a.fileType === b.fileType || isAny(a) || isAny(b)) return false;
   const [link, other] = a.fileType === "link" ? [a, b] : [b, a];
   if (link.fileType !== "link") return true;
-  const linkAddress = link.instance.loaded?.resource.address;
-  const isAfter =
-    linkAddress !== undefined && other.instance.loaded?.allPredecessors.includes(linkAddress) === true;
-  return !(other.followsLinks && isAfter);
+  return !(other.followsLinks && precedes(link.instance, other.instance));
 }
 
 const occupantDescriptions: Record<Occupant["fileType"], string> = {

@@ -88,6 +88,13 @@ export const areUnchanged = (a: PlannedInstance, b: PlannedInstance): boolean =>
 
 export const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
+/** Checks whether the plan creates the object of an instance. That includes a step whose `when` has become true. */
+export function createsObject({ decision, existing }: PlannedInstance): boolean {
+  if (decision === undefined || decision.found !== undefined) return false;
+  const wasDisabled = existing !== undefined && isSkipped(existing.object);
+  return decision.action === "create" || decision.action === "replace" || wasDisabled;
+}
+
 /** Returns the display name of an instance, followed by its file and line if they are known. */
 export function describeInstance({ subject, loaded }: PlannedInstance): string {
   const range = loaded?.resource.range;

@@ -4,7 +4,7 @@
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getPathClaims, type PathRequirement } from "./path-conflicts.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
+import { type PlannedInstance, precedes } from "./planned-instance.ts";
 
 /** A symbolic link that the run will create or change on a host. */
 interface PlannedSymlink {
@@ -50,7 +50,7 @@ function followLinks(
     const link = links.find(
       ({ claim }) =>
         path.startsWith(`${claim.written}/`) ||
-        (path === claim.written && followsLinks && isAfter(instance, claim.instance)),
+        (path === claim.written && followsLinks && precedes(claim.instance, instance)),
     );
     if (link === undefined) return path;
     const at = link.claim.written;
@@ -61,9 +61,6 @@ function followLinks(
   }
   return written;
 }
-
-const isAfter = ({ loaded }: PlannedInstance, link: PlannedInstance): boolean =>
-  link.loaded !== undefined && loaded?.allPredecessors.includes(link.loaded.resource.address) === true;
 
 /**
  * Resolves `.` and `..` in a path lexically. The result differs from the kernel's only if `..` follows another symbolic
