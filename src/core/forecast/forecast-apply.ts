@@ -165,7 +165,8 @@ export const deferTrustRequirements = (
     };
   });
 
-const toError = ({ code, summary, detail, failureCause }: Refusal): Diagnostic =>
+/** Converts the refusal of an operation into the error that the apply would report. */
+export const toError = ({ code, summary, detail, failureCause }: Refusal): Diagnostic =>
   withFailureCause(errorDiagnostic(code, summary, detail), failureCause);
 
 /** Returns the errors with which the apply fails if an earlier change starts to use the step's object. */

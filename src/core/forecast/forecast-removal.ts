@@ -1,5 +1,5 @@
 /** @module Runs the removal logic of a step on the facts that the plan has read, without performing any operation. */
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
@@ -7,6 +7,7 @@ import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { toError } from "./forecast-apply.ts";
 
 /** The outcome of a removal on the host as it is now. */
 interface RemovalForecast {
@@ -34,8 +35,6 @@ export async function forecastRemoval(
   const operations = kind.remove(applied, found, data.holderMade, undefined, data.parents);
   return {
     needsNoOperation: operations.length === 0,
-    removalErrors: operations.flatMap((one) =>
-      one.do === "refuse" ? errorDiagnostic(one.code, one.summary, one.detail) : [],
-    ),
+    removalErrors: operations.filter((one) => one.do === "refuse").map(toError),
   };
 }
