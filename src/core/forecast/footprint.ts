@@ -10,6 +10,7 @@ import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Reach } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isWithin } from "../../values/host-path.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { getPathClaims, type PathRequirement } from "../objects/path-conflicts.ts";
 import type { ProblemCause } from "../provider.ts";
@@ -27,8 +28,10 @@ export interface Footprint {
   readonly host: string | undefined;
   /** Undefined if the step can read or change anything. */
   readonly reach: Reach | undefined;
-  /** The absolute paths, both as configured and with symbolic links resolved. */
+  /** The absolute paths that the step changes, both as configured and with symbolic links resolved. */
   readonly paths: readonly string[];
+  /** The other paths that its settings name, such as the target of a link or the URL of a local repository. */
+  readonly inputs: readonly string[];
   /** Limits the effect on packages of a step that can change anything else. */
   readonly software?: SoftwareFootprint | undefined;
   /** Whether the object is an enabled package repository. It is only set if the reach limits the effect on packages. */
@@ -56,21 +59,19 @@ const accountSources = [
 /**
  * Returns the footprint of a planned or stored object, whose sensitivity marks must have been removed.
  *
- * @param isRemoval whether the object is being removed. Emptying a directory does not affect the source of its files.
  * @param involved see `Decision.involvedPackages`. It is undefined for a removal.
  */
 export function getFootprint(
   type: string,
   object: Value,
   realNames: RealNames | undefined,
-  isRemoval = false,
   involved?: readonly string[],
 ): Footprint {
   const kind = kinds.get(type);
   const fields = getFields(object);
   const endpoint = kind && getEndpoint(fields?.get("ssh"));
   const host = endpoint && `${endpoint} ${getJumpPathKey(fields!.get("ssh"))}`;
-  const unlimited = { host, reach: undefined, paths: [], accounts: [], claims: [] };
+  const unlimited = { host, reach: undefined, paths: [], inputs: [], accounts: [], claims: [] };
   if (kind?.role !== "step" || kind.reach === undefined || host === undefined) return unlimited;
   const hasUnknownPath = [...fields!].some(
     ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
@@ -90,25 +91,28 @@ export function getFootprint(
     marks: [],
     subject: { address: type },
   });
-  // Any other setting may name an input on the host, such as the target of a link or the URL of a local repository.
   const mentioned = [...fields!].flatMap(([name, { data }]) =>
     name !== "id" && typeof data === "string" ? (/^(?:file:\/\/)?(\/.*)$/.exec(data)?.[1] ?? []) : [],
   );
   const accounts = kind.reach === "accounts" ? [String(fields!.get("id")!.data)] : [];
   const paths = [
     ...claims.map(({ path }) => path),
-    ...(isRemoval && claims.some(({ fills }) => fills) ? [] : mentioned),
     ...Object.values(realNames ?? {}),
-    ...accounts.flatMap((name) => [`/home/${name}`, ...accountFiles]),
+    ...accounts.flatMap((name) => [`/home/${name}`, ...mentioned, ...accountFiles]),
   ];
   return {
     host,
     reach: kind.reach,
     claims,
-    paths: [...new Set(paths.map((path) => posix.resolve("/", path)))],
+    paths: normalizePaths(paths),
+    inputs: normalizePaths(mentioned),
     accounts: kind.reach === "accounts" ? (kind.provides?.(plainObject(object)) ?? []) : [],
   };
 }
+
+const normalizePaths = (paths: readonly string[]): readonly string[] => [
+  ...new Set(paths.map((path) => posix.resolve("/", path))),
+];
 
 /**
  * Checks whether one path may be the other one or lie below it. It is enough that the other path's last component
@@ -119,6 +123,19 @@ export const mayContain = (outer: string, inner: string): boolean =>
 
 const mayOverlap = (first: readonly string[], second: readonly string[]): boolean =>
   first.some((one) => second.some((other) => mayContain(one, other) || mayContain(other, one)));
+
+const listReadPaths = ({ paths, inputs }: Footprint): readonly string[] => [...paths, ...inputs];
+
+/**
+ * Checks whether a change and a step are limited to paths that differ after resolving symbolic links. Unlike
+ * {@link mayAffect}, it disregards bind mounts, so the result must never cause an error.
+ */
+export const hasSeparatePaths = (change: Footprint, step: Footprint): boolean =>
+  change.reach === "paths" &&
+  step.reach === "paths" &&
+  !change.paths.some((one) =>
+    listReadPaths(step).some((other) => isWithin(one, other) || isWithin(other, one)),
+  );
 
 /** Checks whether a change manages one of the given objects. */
 const managesAny = ({ objects = [] }: Footprint, keys: readonly ClaimKey[]): boolean =>
@@ -155,7 +172,7 @@ const mayCreate = ({ claims }: Footprint, paths: readonly string[]): boolean =>
 /** Checks whether a change to overlapping paths can repair the given aspect of a step's paths. */
 function mayRepair(change: Footprint, isRemoval: boolean, step: Footprint, aspect: PathAspect): boolean {
   if (aspect === undefined || change.reach !== "paths") return true;
-  if (aspect === "existence") return !isRemoval && mayCreate(change, step.paths);
+  if (aspect === "existence") return !isRemoval && mayCreate(change, listReadPaths(step));
   // Deleting a file does not change who can modify its directory.
   return !isRemoval || change.claims.some(({ fileType }) => fileType !== "file");
 }
@@ -194,7 +211,7 @@ export function mayAffect(
       : mayOverlap(change.paths, accountSources);
   if (cause.type === "paths" && step.reach === "paths")
     return (
-      (mayOverlap(change.paths, step.paths) && mayRepair(change, isRemoval, step, cause.aspect)) ||
+      (mayOverlap(change.paths, listReadPaths(step)) && mayRepair(change, isRemoval, step, cause.aspect)) ||
       (cause.dependsOnGroups === true && mayOverlap(change.paths, accountSources))
     );
   return change.paths.length > 0;

@@ -118,6 +118,39 @@ test("reports an occupied directory although another checkout of the same reposi
   expect(rejectsCheckoutAfter(removal, "path-type-conflict")).toBe(true);
 });
 
+test("reports local edits although an earlier step clones the same repository", () => {
+  const clone = planChange("create", "git", { ...checkout, path: "/srv/other" });
+  expect(rejectsCheckoutAfter(clone, "git-local-changes")).toBe(true);
+});
+
+test("does not report an error if an earlier step changes an input", () => {
+  const hook = planChange("create", "file", { path: "/srv/origin/HEAD" });
+  expect(rejectsCheckoutAfter(hook, "git-local-changes")).toBe(false);
+});
+
+test.each([
+  [[["file", { path: "/etc/default/nginx" }]], true],
+  [[["file", { path: "/srv/other/default" }]], true],
+  [[["link", { path: "/srv/current", target: "/srv/sites" }]], true],
+  [[["tree", { path: "/srv/sites" }]], false],
+  [[["file", { path: "/srv/sites/default/index.html" }]], false],
+  [
+    [
+      ["link", { path: "/srv/current", target: "sites" }],
+      ["tree", { path: "/srv/current" }],
+    ],
+    false,
+  ],
+] as const)(
+  "treats an up-to-date step as idle unless an earlier change reaches its path: %j",
+  (earlier, isIdle) => {
+    const planned = planChange("create", "absent", { path: "/srv/sites/default" });
+    const step = { ...planned, decision: { ...planned.decision, needsNoOperation: true as const } };
+    const changes = earlier.map(([kind, settings]) => planChange("create", kind, settings));
+    expect(confirmForecasts([...changes, step]).idle.has(step)).toBe(isIdle);
+  },
+);
+
 test.for([
   ["10.0.0.1", true],
   ["10.0.0.2", false],

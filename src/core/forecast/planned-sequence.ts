@@ -9,11 +9,19 @@ import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { withAncestors } from "../../values/host-path.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { type PlannedObjectChange, removesObject } from "../objects/object-removal.ts";
 import type { DeferredError, ProblemCause } from "../provider.ts";
 import { findBlockedRemovals } from "./blocked-removals.ts";
-import { type Footprint, getFootprint, indexDeletedFiles, mayAffect, usesObject } from "./footprint.ts";
+import {
+  type Footprint,
+  getFootprint,
+  hasSeparatePaths,
+  indexDeletedFiles,
+  mayAffect,
+  usesObject,
+} from "./footprint.ts";
 import { announcesFailure } from "./forecast-apply.ts";
 import { amendsFile, createPrerequisiteCheck } from "./removed-prerequisites.ts";
 import { asConsequence, makesPathUntrusted } from "./untrusted-paths.ts";
@@ -81,7 +89,7 @@ export function confirmForecasts<C extends SequencedChange>(changes: readonly C[
   ]);
   for (const change of changes.filter(mayBeIdle)) {
     const own = appliesObject(change) ? toModification(change, false) : undefined;
-    if (own !== undefined && modifications.mayAffect(own, { type: "paths" })) modifications.add(own);
+    if (own !== undefined && modifications.mayCauseWork(own)) modifications.add(own);
     else idle.add(change);
   }
   for (const change of changes) {
@@ -210,8 +218,8 @@ const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean
   change,
   isRemoval,
   footprint: isRemoval
-    ? getFootprint(change.type, change.before, change.realNames, true)
-    : getFootprint(change.type, change.after, change.realNames, false, change.decision.involvedPackages),
+    ? getFootprint(change.type, change.before, change.realNames)
+    : getFootprint(change.type, change.after, change.realNames, change.decision.involvedPackages),
 });
 
 /** The objects that a plan creates or updates, including the idle ones. They are indexed by host on first use. */
@@ -247,6 +255,8 @@ class AppliedObjects {
 /** The modifications of a plan, indexed by host and by resource. */
 class Modifications {
   readonly #byHost = new Map<string | undefined, Modification[]>();
+  /** The symbolic links that are created, changed or removed on each host. */
+  readonly #linksByHost = new Map<string | undefined, Set<string>>();
   /** The distinct footprints of each resource, both in total and on each host. */
   readonly #byResource = new Map<
     string,
@@ -266,6 +276,11 @@ class Modifications {
     const { footprint, change } = modification;
     if (!this.#byHost.has(footprint.host)) this.#byHost.set(footprint.host, []);
     this.#byHost.get(footprint.host)!.push(modification);
+    for (const { path } of footprint.claims.filter(({ fileType }) => fileType === "link"))
+      this.#linksByHost.set(
+        footprint.host,
+        (this.#linksByHost.get(footprint.host) ?? new Set<string>()).add(path),
+      );
     if (!this.#byResource.has(change.resource))
       this.#byResource.set(change.resource, { all: new Set(), byHost: new Map() });
     const { all, byHost } = this.#byResource.get(change.resource)!;
@@ -297,16 +312,42 @@ class Modifications {
     return [footprint.host, undefined].some((host) => this.#byHost.get(host)?.some(mayPrecede));
   }
 
-  /** Checks whether any modification that may run before a step can affect the given aspect of that step. */
-  mayAffect({ change, footprint }: Modification, cause: ProblemCause): boolean {
-    if (cause.type === "paths" && footprint.reach === "paths" && footprint.paths.length === 0) return false;
+  /** Checks whether a step's path leads through a link that the plan changes, so that the host could not resolve it. */
+  #followsChangedLink({ host, claims }: Footprint): boolean {
+    const links = this.#linksByHost.get(host);
+    return claims.some(({ path, fileType }) =>
+      withAncestors(path).some((one) => links?.has(one) && (one !== path || fileType !== "link")),
+    );
+  }
+
+  /**
+   * Checks whether an earlier modification can leave something to do for a step that is up to date now. A wrong result
+   * only makes the plan inexact, because the apply reads the object again. A similar name is therefore not enough.
+   */
+  mayCauseWork(step: Modification): boolean {
+    return this.mayAffect(step, { type: "paths" }, (one) => hasSeparatePaths(one, step.footprint));
+  }
+
+  /**
+   * Checks whether any modification that may run before a step can affect the given aspect of that step.
+   *
+   * @param isUnrelated selects further modifications that have no effect
+   */
+  mayAffect(
+    { change, footprint }: Modification,
+    cause: ProblemCause,
+    isUnrelated?: (other: Footprint) => boolean,
+  ): boolean {
+    const { reach, paths, inputs } = footprint;
+    if (cause.type === "paths" && reach === "paths" && paths.length + inputs.length === 0) return false;
+    const hasEffect = ({ footprint: other, isRemoval }: Modification): boolean =>
+      (!isUnrelated?.(other) && mayAffect(other, footprint, cause, isRemoval)) ||
+      (!isRemoval && this.#followsChangedLink(other));
     // Deletions run first. Other changes may run earlier unless they depend on the step.
     const mayPrecede = ({ change: other, isRemoval }: Modification): boolean =>
       isRemoval || (other !== change && other.predecessors?.includes(change.resource) !== true);
     const local = [footprint.host, undefined].some((host) =>
-      this.#byHost
-        .get(host)
-        ?.some((one) => mayAffect(one.footprint, footprint, cause, one.isRemoval) && mayPrecede(one)),
+      this.#byHost.get(host)?.some((one) => hasEffect(one) && mayPrecede(one)),
     );
     if (local) return true;
     // A step on another host can start a server or publish a file that this step needs.
