@@ -14,7 +14,8 @@ import {
   removeUnusedDirectories,
 } from "../claims/created-directories.ts";
 import { forgetProvenance } from "../claims/provenance.ts";
-import { performGuarded } from "../guards/perform-guarded.ts";
+import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
+import { findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -112,6 +113,7 @@ async function removeLocked(
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));
   const scope = { context, session, kind };
+  if (mayBeUnconfirmed(scope, prior, await findDeclaredChange(scope, prior))) await rollBackAbandoned(scope);
   releaseDirectories(scope, request.prior);
   const decide = async () => {
     const found = await context.facts.read(session, kind, prior, "act");

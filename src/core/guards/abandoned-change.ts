@@ -1,7 +1,6 @@
 /** @module Handles the unconfirmed change that a killed run has left on a host. */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { lines, script } from "../../host/shell/script.ts";
-import { isChangeUnconfirmed, rollBackAbandonedChange } from "../../host/shell/unconfirmed-change.ts";
+import { rollBackAbandonedChange } from "../../host/shell/unconfirmed-change.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import {
   buildUnconfirmedChangeScript,
@@ -11,8 +10,14 @@ import { buildSectionsScript } from "../../resources/framework/query-output-sect
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
 import { mayChangeOwnLogin } from "./kind-safeguards.ts";
+import { findDeclaredChange } from "./perform-guarded.ts";
 import { withRollbackLock } from "./protect-change.ts";
 import { querySections } from "./query-sections.ts";
+
+async function hasPendingRollback(session: Session): Promise<boolean> {
+  const query = buildSectionsScript(buildUnconfirmedChangeScript());
+  return hasUnconfirmedChange(await querySections(session, query, "check for an unconfirmed change"));
+}
 
 /**
  * Returns a warning if the host has an unconfirmed change. Call it if a plan finds a guarded object up to date, because
@@ -21,9 +26,7 @@ import { querySections } from "./query-sections.ts";
  * @throws HostError if the host cannot be queried
  */
 export async function warnAboutUnconfirmedChange(session: Session): Promise<readonly Diagnostic[]> {
-  const query = buildSectionsScript(buildUnconfirmedChangeScript());
-  if (!hasUnconfirmedChange(await querySections(session, query, "check for an unconfirmed change")))
-    return [];
+  if (!(await hasPendingRollback(session))) return [];
   const detail =
     "Another run has changed a protected file and has not confirmed the change, so the plan cannot determine the result of this step. The apply first rolls that change back. If it then has to change the file, it tests the result and fails if the login no longer works. For an exact plan, run plan again in a minute.";
   return [warningDiagnostic("unconfirmed-change", "Host has an unconfirmed change", detail)];
@@ -41,16 +44,24 @@ export const mayBeUnconfirmed = (
 ): boolean => declared !== undefined || mayChangeOwnLogin(kind, object, session);
 
 /**
+ * Checks whether the host's timer may revert the current state of an object, because a killed run has changed it.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export const mayBeRolledBack = async (step: GuardedStep, object: PlainObject): Promise<boolean> =>
+  mayBeUnconfirmed(step, object, await findDeclaredChange(step, object)) &&
+  (await hasPendingRollback(step.session));
+
+/**
  * Rolls back the unconfirmed change of a killed run, and returns whether there was one. Call it before a guarded object
  * is read, because the step would otherwise accept content that no login has tested and that the host's timer is about
  * to revert.
  *
  * @throws HostError if the host cannot be reached
  */
-export async function rollBackAbandoned(step: GuardedStep): Promise<boolean> {
-  const body = lines([script`if ${isChangeUnconfirmed}; then echo pending; fi`, rollBackAbandonedChange]);
-  const { stdout } = await withRollbackLock(step, () =>
-    step.session.mutate(body, { purpose: "roll back an unconfirmed change" }),
-  );
-  return stdout.length > 0;
-}
+export const rollBackAbandoned = (step: GuardedStep): Promise<boolean> =>
+  withRollbackLock(step, async () => {
+    if (!(await hasPendingRollback(step.session))) return false;
+    await step.session.mutate(rollBackAbandonedChange, { purpose: "roll back an unconfirmed change" });
+    return true;
+  });

@@ -133,7 +133,7 @@ const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>
 
 /**
  * Returns the script that saves the guarded paths and starts the change. It first rolls back an abandoned change, because
- * `rollBackAbandoned` does not run for a removal or an undeclared path, and releases the lock before this script runs.
+ * `rollBackAbandoned` does not run for an undeclared path, and releases the lock before this script runs.
  */
 function buildBeginning(change: GuardedChange, pending: PendingChange): Script {
   const { save, restore } = buildSnapshot(change, pending.directory);

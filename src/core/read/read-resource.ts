@@ -16,8 +16,10 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
+import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { shareDirectories } from "../claims/created-directories.ts";
+import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords } from "../later-edits/conceal-edits.ts";
 import { recordRefresh } from "../members/track-list-items.ts";
@@ -70,9 +72,17 @@ export async function readResource(
     ]);
     const { readAt: _, ...before } = data;
     const known = { applied, data: { ...before, ...(machine && { machine }), ...getReadEndpoint(request) } };
-    const response = isAnotherMachine(data, machine)
+    const observed = isAnotherMachine(data, machine)
       ? replacedMachineResponse(request, session)
       : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
+    // The state must not record an unconfirmed change. A rollback would restore a revoked key that nothing manages any more.
+    const isTransient =
+      !observed.rebuilt &&
+      !valuesEqual(observed.state, request.current) &&
+      (await mayBeRolledBack({ context, session, kind }, plainObject(applied)));
+    const response = isTransient
+      ? withWarning(unchangedResponse(request), unconfirmedChangeWarning)
+      : observed;
     if (why === "refresh")
       recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
     // A missing object leaves the state, but its directories must pass to the instance that creates it again.
@@ -143,7 +153,7 @@ const invalidPrivateDataWarning = ({ private: kept }: ReadRequest): Diagnostic |
 const unconfirmedChangeWarning = warningDiagnostic(
   "unconfirmed-change",
   "Host has an unconfirmed change",
-  "Another run has changed sshd or the firewall, and the host will roll that change back unless it is confirmed. While the change is pending, Conn3x uses the stored state instead of reading the affected objects. To check them for drift, run plan again in a minute.",
+  "Another run has changed a protected file, sshd or the firewall, and the host will roll that change back unless it is confirmed. While the change is pending, Conn3x uses the stored state instead of reading the affected objects. To check them for drift, run plan again in a minute.",
 );
 
 const withWarning = (response: ReadResponse, warning: Diagnostic | undefined): ReadResponse =>

@@ -9,7 +9,11 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { beginUnconfirmedChange, rollbackDirectory } from "../../../src/host/shell/unconfirmed-change.ts";
+import {
+  beginUnconfirmedChange,
+  rollBackAbandonedChange,
+  rollbackDirectory,
+} from "../../../src/host/shell/unconfirmed-change.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -214,6 +218,34 @@ describeLab("guards on the objects that a login needs", () => {
     expect(problem(await apply("file", { path: dropIn, content }))).toContain("The change was rolled back.");
     expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
   });
+
+  const rule = "/etc/sudoers.d/rule";
+  const guardedSteps: readonly (readonly [kind: string, settings: string, path: string, text: string])[] = [
+    ["sudoers", 'name = "rule"; content = "plain ALL=(ALL) ALL\\n"', rule, "plain"],
+    ["file", `path = "${dropIn}"; content = "MaxAuthTries 5\\n"`, dropIn, "MaxAuthTries"],
+    ["line", `path = "${keys}"; line = "${publicKey(3)}"`, keys, publicKey(3)],
+    ["authorized_key", `user = "deploy"; key = "${publicKey(3)}"`, keys, publicKey(3)],
+  ];
+
+  /** Deletes the lines with a text as a killed run would, without confirming the change. */
+  async function abandonDeletion(path: string, text: string): Promise<void> {
+    const saved = `${rollbackDirectory}/saved`;
+    const change = script`cp -a ${path} ${saved}; grep -vF ${text} ${saved} >${path} || rm ${path}`;
+    const pending = { id: "1", directory: rollbackDirectory, seconds: 600 };
+    await sh(beginUnconfirmedChange({ ...pending, change, undo: script`cp -a ${saved} ${path}` }).text);
+  }
+
+  test.each(guardedSteps)(
+    "completes the removal of %s that a killed run has left",
+    async (kind, settings, path, text) => {
+      const { run } = createStepRunner(lab);
+      await run({ guarded: [kind, settings] }, "apply -auto-approve");
+      await abandonDeletion(path, text);
+      await run({ guarded: [kind, settings] }, "destroy -auto-approve");
+      await sh(rollBackAbandonedChange.text);
+      expect(await sh(`cat ${path} 2>/dev/null; true`)).not.toContain(text);
+    },
+  );
 
   test("keeps the repair of a configuration although sshd's runtime directory is missing", async () => {
     await made("directory", { path: "/srv/connected" });
