@@ -2,7 +2,7 @@
  * @module Runs a guided demo of the main commands against a temporary host. The demo runs the real commands and shows
  * their actual output.
  */
-import { readFile, realpath } from "node:fs/promises";
+import { readFile, realpath, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Colors } from "picocolors/types";
@@ -28,12 +28,16 @@ class DemoError extends Error {
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
+/** Avoids a private temporary directory, such as that of macOS, because a plan hides the content of the files in it. */
+const findPublicTemporaryDirectory = async (): Promise<string> =>
+  ((await stat(tmpdir())).mode & 0o011) === 0 ? "/tmp" : tmpdir();
+
 /**
  * Runs the demo and returns its exit code. The temporary host and files are removed even if the user presses Ctrl-C.
  */
 export async function runWalkthrough(stage: DemoTerminalAndRunner): Promise<0 | 1> {
   const before = process.cwd();
-  const host = await startDemoHost({ units: ["web.service"] });
+  const host = await startDemoHost({ units: ["web.service"], parent: await findPublicTemporaryDirectory() });
   const directory = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-work-")));
   const directories = [host.root, directory];
   // A second Ctrl-C exits immediately, so the temporary directories are also removed in an exit handler.

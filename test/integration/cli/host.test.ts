@@ -1,5 +1,6 @@
 /** Tests plan, apply and destroy in the built program, using an in-process host. */
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -297,8 +298,21 @@ describe("approval", () => {
 });
 
 describe("demo", () => {
+  function createTemporaryDirectory(mode: number): string {
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
+    chmodSync(directory, mode);
+    return directory;
+  }
+
+  test("shows the drift of a file although TMPDIR is private", async () => {
+    const temporary = createTemporaryDirectory(0o700);
+    const { stdout } = await program.run(["demo"], { env: { TMPDIR: temporary } });
+    expect(stdout).toContain("- debug = on");
+    rmSync(temporary, { recursive: true });
+  });
+
   test("runs to completion and removes its temporary files", async () => {
-    const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
+    const temporary = createTemporaryDirectory(0o755);
     const { status, stdout, stderr } = await program.run(["demo"], { env: { TMPDIR: temporary } });
     expect([status, stderr], stdout).toEqual([0, ""]);
     expect(stdout).toContain("the handler restarted the service");
@@ -308,7 +322,7 @@ describe("demo", () => {
   });
 
   test("exits early and removes its temporary files when standard output is closed", async () => {
-    const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
+    const temporary = createTemporaryDirectory(0o755);
     const close = (stdout: string) => stdout.includes("1. The host");
     const { status, stdout } = await program.run(["demo"], { env: { TMPDIR: temporary }, close });
     expect([status, stdout.includes("5. Plan again")]).toEqual([1, false]);
@@ -317,7 +331,7 @@ describe("demo", () => {
   });
 
   test("removes its temporary files after ^C", async () => {
-    const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
+    const temporary = createTemporaryDirectory(0o755);
     let sent = false;
     const { status } = await program.run(["demo"], {
       env: { TMPDIR: temporary },

@@ -29,6 +29,8 @@ export interface DemoHostOptions {
   readonly units?: readonly string[];
   /** A password that the host accepts as an alternative to the key. */
   readonly password?: string;
+  /** The directory in which the host's temporary directory is created. Defaults to the system's temporary directory. */
+  readonly parent?: string;
 }
 
 export interface DemoHost {
@@ -59,7 +61,7 @@ export interface DemoHost {
  * @throws Error if the temporary directory cannot be created or the server cannot listen
  */
 export async function startDemoHost(options: DemoHostOptions = {}): Promise<DemoHost> {
-  const root = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-")));
+  const root = await realpath(mkdtempSync(join(options.parent ?? tmpdir(), "conn3x-demo-")));
   // Plans do not show the content of files below a directory that only its owner can enter.
   chmodSync(root, 0o710);
   removeAtExit(root);
