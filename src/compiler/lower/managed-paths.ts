@@ -127,7 +127,7 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
 /**
  * Encodes a path for the `managed` list, which protects it from other steps' `purge` and `recurse`. A directory with
  * `recurse` gets a trailing slash. If a step also owns the contents of its directory, a second entry covers those
- * contents. For a link with a literal target, a second entry names that target.
+ * contents. The entry of a link with a literal target names that target.
  */
 function encodeManagedPath(
   step: StepDeclaration,
@@ -137,7 +137,7 @@ function encodeManagedPath(
 ): readonly Expression[] {
   if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
   const target = occupies((name) => readLiteralSetting(step, name))?.leadsTo;
-  if (target !== undefined) return [path, encodeLinkTarget(step, path, target, build)];
+  if (target !== undefined) return encodeLink(step, path, target, build);
   const recurses =
     step.kind?.schema.attributes.managed !== undefined &&
     findPossiblyTrueArgument(step, "recurse") !== undefined;
@@ -145,21 +145,20 @@ function encodeManagedPath(
 }
 
 /**
- * Encodes the configured target of a link. It takes the place of the current target only if the step always sets the
- * link. Otherwise the link may keep its current target, so the configured one is listed as an ordinary path.
+ * Encodes a link and its configured target. If the step does not always set the link, a second entry without a target
+ * stands for the current target.
  */
-function encodeLinkTarget(
+function encodeLink(
   { when, drift, lifecycle, ignoreErrors, runOnce, runOn }: StepDeclaration,
   path: Expression,
   target: string,
   build: SyntaxNodeBuilder,
-): Expression {
+): readonly Expression[] {
   const isEnforced =
     !runOnce && [when, drift, lifecycle, ignoreErrors, runOn].every((one) => one === undefined);
-  if (isEnforced) return withSuffix(path, linkTargetSeparator + target, build);
-  return target.startsWith("/")
-    ? build.string(target)
-    : build.template(build.call("dirname", path), `/${target}`);
+  return (isEnforced ? [target] : [target, ""]).map((one) =>
+    withSuffix(path, linkTargetSeparator + one, build),
+  );
 }
 
 /** Returns the value of a setting if it is a literal string, null if it is unset, and undefined otherwise. */

@@ -112,6 +112,19 @@ describeLab("a directory with recurse", () => {
     },
   );
 
+  test("changes the target of a link unless a step manages it through the link", async () => {
+    write(
+      step("tree", 'directory {\n path = "/srv/r"\n group = "staff"\n recurse = true\n }'),
+      step("current", 'when = true\n link {\n path = "/srv/r/current"\n target = "sub/"\n }'),
+      step("key", 'link {\n path = "/srv/r/key"\n target = "secret"\n }'),
+      step("group", 'permissions {\n path = "/srv/r/key"\n group = "deploy"\n }'),
+    );
+    await applyTwice();
+    expect(await lab.hosts[0].must("cd /srv/r; stat -c %G secret sub sub/run")).toBe(
+      "deploy\nstaff\nstaff\n",
+    );
+  });
+
   test("fails if it would change a file that a resource block manages", async () => {
     write(step("tree", 'directory {\n path = "/srv/r"\n mode = "0755"\n recurse = true\n }'));
     const [host] = lab.hosts;

@@ -48,17 +48,16 @@ describe("a step that purges a directory", () => {
       '  step "d" {\n    directory {\n      path = "/etc/d/d"\n    }\n  }',
       '  step "c" {\n    command {\n      run     = "x"\n      creates = "/etc/d/c"\n    }\n  }',
     ].join("\n");
-    expect(compile(steps).managed).toBe('["/etc/d/l", "/etc/d/s", "/etc/d/s/./->l", "/etc/d/d", "/etc/d/c"]');
+    expect(compile(steps).managed).toBe('["/etc/d/l", "/etc/d/s/./->l", "/etc/d/d", "/etc/d/c"]');
   });
 
   it.each([
-    ["when = false", "/etc/d/t", '"/etc/d/t"'],
-    ['drift {\nignore = ["target"]\n}', "t", 'dirname("/etc/d/s")'],
-  ])("also preserves the current target of a link with %j", (argument, target, entry) => {
+    ["when = false", "/etc/d/t"],
+    ['drift {\nignore = ["target"]\n}', "t"],
+  ])("also preserves the current target of a link with %j", (argument, target) => {
     const link = `step "s" {\n${argument}\nlink {\npath = "/etc/d/s"\ntarget = "${target}"\n}\n}`;
     const { managed } = compile(`${purge()}\n${link}`);
-    expect(managed).toContain(entry);
-    expect(managed).not.toContain("->");
+    expect(managed).toBe(`["/etc/d/s/./->${target}", "/etc/d/s/./->"]`);
   });
 
   it.each([

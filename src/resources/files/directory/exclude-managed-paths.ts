@@ -36,25 +36,31 @@ interface ManagedPaths {
 }
 
 /**
- * Parses the `managed` setting. The current target of a `link` step is ignored, so that the search has the same result before
- * and after the link is created or changed. A purge spares the configured target, because the link needs it. The step does
- * not manage the owner or mode of that target, so `recurse` includes it.
+ * Parses the `managed` setting. A purge spares the configured target of a `link` step, so that it has the same result before
+ * and after the link is changed. An entry without a target makes it spare the current target as well. The step does not
+ * manage the owner or mode of either target, so `recurse` includes both.
  */
 export function parseManagedPaths(entries: readonly string[], purpose: DirectorySearchPurpose): ManagedPaths {
-  const [paths, filled, links] = [[] as string[], [] as string[], new Set<string>()];
+  const paths: string[] = [];
+  const links: string[] = [];
+  const filled: string[] = [];
   for (const entry of entries) {
     const separator = entry.indexOf(linkTargetSeparator);
     if (separator >= 0) {
       const [link, directory] = splitPath(entry.slice(0, separator));
       const target = entry.slice(separator + linkTargetSeparator.length);
-      links.add(link);
-      if (purpose === "purge")
+      (purpose === "purge" && target === "" ? paths : links).push(link);
+      if (purpose === "purge" && target !== "")
         paths.push(removeExtraSlashes(target.startsWith("/") ? target : `${directory}/${target}`));
     } else if (entry.endsWith(subtreeSuffix)) filled.push(entry.slice(0, -subtreeSuffix.length));
     else paths.push(entry);
   }
-  const named = paths.filter((path) => path !== "");
-  return { paths: named, followed: named.map(removeExtraSlashes).filter((path) => !links.has(path)), filled };
+  const isNamed = (path: string) => path !== "";
+  return {
+    paths: [...paths, ...links].filter(isNamed),
+    followed: paths.filter(isNamed).map(removeExtraSlashes),
+    filled,
+  };
 }
 
 /**

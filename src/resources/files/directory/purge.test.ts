@@ -197,11 +197,15 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(existsSync(join(root, "outside/precious"))).toBe(true);
   });
 
-  test("keeps the configured target of a link instead of its current target", () => {
+  test.each([
+    ["only the configured target of a link", ["current/./->next"], ["previous"]],
+    ["both targets of a link that may stay unchanged", ["current/./->next", "current/./->"], []],
+    ["both targets of a link that another step follows", ["current/./->next", "current"], []],
+  ])("keeps %s", (_, entries, extra) => {
     createEntries("previous", "next");
     symlinkSync("previous", join(tree, "current"));
-    const paths = [join(tree, "current"), `${tree}/current/./->next`];
-    expect(purge({ managed: paths })).toEqual({ extra: ["previous"], left: ["current", "next"] });
+    const left = ["current", "next", "previous"].filter((name) => !(extra as string[]).includes(name));
+    expect(purge({ managed: entries.map((entry) => `${tree}/${entry}`) })).toEqual({ extra, left });
   });
 
   test("keeps files that are managed through a symbolic or hard link", () => {
