@@ -154,8 +154,10 @@ const sharedMarker = "shared";
 
 /**
  * Returns a script that prints a marker if other users can modify the nearest existing directory above a path. A sticky
- * directory such as `/var/tmp` does not count if the apply creates a subdirectory, which other users cannot replace.
+ * directory such as `/var/tmp` does not count if the apply creates a subdirectory, which only its owner could replace.
  */
 const printIfShared = (path: string): Script => script`(${walkFunctions}
-c3x_cd_parent ${removeExtraSlashes(path)} y || { [ $? -eq 2 ] && c3x_cd_physical "$c3x_reached" && [ ! -k . ]; } || exit 0
+c3x_cd_parent ${removeExtraSlashes(path)} y || {
+  [ $? -eq 2 ] && c3x_cd_physical "$c3x_reached" && ! { [ -k . ] && c3x_is_trusted "$c3x_owner"; }
+} || exit 0
 [ -z "$c3x_shared" ] || printf ${sharedMarker})`;
