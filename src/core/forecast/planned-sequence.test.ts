@@ -220,10 +220,21 @@ test.each([
   },
 );
 
+const disabledRepository = planChange("create", "repository", { id: "one", enabled: false });
+
 test.each<[string, boolean, SequencedChange]>([
   ["the absent package", true, planPackage("package", "lib")],
   ["an unrelated file", true, planChange("create", "file", { path: "/srv/x" })],
-  ["a disabled repository", true, planChange("create", "repository", { id: "one", enabled: false })],
+  ["a disabled repository", true, disabledRepository],
+  [
+    "a repository that becomes disabled",
+    false,
+    {
+      ...disabledRepository,
+      before: planChange("create", "repository", { id: "one" }).after,
+      decision: { ...disabledRepository.decision, action: "update" },
+    },
+  ],
   ["a repository", false, planChange("create", "repository", { id: "one" })],
   ["a source list", false, planChange("create", "file", { path: "/etc/apt/sources.list" })],
   ["a command", false, planChange("create", "command", { id: "command", run: "true" })],

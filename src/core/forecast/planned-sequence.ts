@@ -214,13 +214,17 @@ function mayApplyNothing(change: SequencedChange): boolean {
   return appliesObject(change) ? needsNoOperation === true : isNull(change.after) || renewsRevision(change);
 }
 
-const toModification = <C extends SequencedChange>(change: C, isRemoval: boolean): Modification<C> => ({
-  change,
-  isRemoval,
-  footprint: isRemoval
-    ? getFootprint(change.type, change.before, change.realNames)
-    : getFootprint(change.type, change.after, change.realNames, change.decision.involvedPackages),
-});
+function toModification<C extends SequencedChange>(change: C, isRemoval: boolean): Modification<C> {
+  const { type, before, after, realNames, decision } = change;
+  if (isRemoval) return { change, isRemoval, footprint: getFootprint(type, before, realNames) };
+  const footprint = getFootprint(type, after, realNames, decision.involvedPackages);
+  // Disabling a repository withdraws its packages.
+  const wasOffering =
+    footprint.offersPackages === false &&
+    !isNull(before) &&
+    getFootprint(type, before, realNames).offersPackages;
+  return { change, isRemoval, footprint: wasOffering ? { ...footprint, offersPackages: true } : footprint };
+}
 
 /** The objects that a plan creates or updates, including the idle ones. They are indexed by host on first use. */
 class AppliedObjects {
