@@ -6,6 +6,7 @@ import {
   type PendingChange,
   rollBackChange,
   rollbackDirectory,
+  userRollbackPrefix,
 } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -25,7 +26,7 @@ export function createPendingChange(
   const id = randomBytes(8).toString("hex");
   // The timer allows one connect timeout for each connection attempt, plus one more for starting the shell.
   const seconds = Math.ceil(login.connectTimeout * (otherPortCount + 2));
-  return { id, seconds, directory: isPrivileged ? rollbackDirectory : `/tmp/conn3x-trial-${id}` };
+  return { id, seconds, directory: isPrivileged ? rollbackDirectory : userRollbackPrefix + id };
 }
 
 /** Returns the port that the session currently connects to. */

@@ -15,6 +15,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { forecastRemoval } from "../forecast/forecast-removal.ts";
+import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { withRemovableMembers } from "../members/track-list-items.ts";
@@ -72,12 +73,17 @@ export async function checkRemoval(
       describeRemoval(context, kind, session, { prior, priorPrivate }, data),
     ]);
     const mayRemoveDirectories = [...(data.directories?.values() ?? [])].some((one) => one !== "existing");
+    // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
+    const isRepeated =
+      (forecast ?? edits).needsNoOperation &&
+      !unread.needsNoOperation &&
+      (await mayBeRolledBack({ context, session, kind }, stored));
     return {
       ...unread,
       ...checkResult,
       ...edits,
       ...forecast,
-      ...(edits.needsNoOperation && mayRemoveDirectories && { needsNoOperation: false }),
+      ...(((edits.needsNoOperation && mayRemoveDirectories) || isRepeated) && { needsNoOperation: false }),
       removalNotes,
       diagnostics: [...checkResult.diagnostics, ...left],
     };

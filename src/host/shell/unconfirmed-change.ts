@@ -11,6 +11,9 @@ import { type Script, script } from "./script.ts";
 /** The directory on the host in which a change by root can store the backups that its rollback needs. */
 export const rollbackDirectory = "/run/conn3x-trial";
 
+/** The start of the directory name of a change by another user, who cannot write to `/run`. */
+export const userRollbackPrefix = "/tmp/conn3x-trial-";
+
 /** Identifies a change that the host rolls back unless it is confirmed in time. */
 export interface PendingChange {
   /** A unique identifier of the change, in hexadecimal digits. */
@@ -106,11 +109,23 @@ export const rollBackChange = (change: PendingChange): Script => script`${undoFu
 c3x_undo ${tokenPath(change)}`;
 
 /**
+ * Prints the directories of the changes that are in progress. Any user can create a directory in `/tmp`, and a rollback
+ * runs a script from it, so it must be private to the current user. An old directory has outlived its timer, for example
+ * through a reboot, and its copies are out of date.
+ */
+const listChanges = script`[ ! -d ${rollbackDirectory} ] || echo ${rollbackDirectory}
+for c3x_found in ${userRollbackPrefix}*; do
+  [ ! -d "$c3x_found" ] || find "$c3x_found" -prune -type d -user "$(id -u)" -perm 700 -mmin -30 2>/dev/null
+done`;
+
+/**
  * Silently rolls back an unconfirmed change that a killed run left behind, so that the next refresh does not mistake it
  * for a completed change.
  */
 export const rollBackAbandonedChange: Script = script`${undoFunction}
-for c3x_token in ${rollbackDirectory}/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`;
+for c3x_change in $(${listChanges}); do
+  for c3x_token in "$c3x_change"/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done
+done`;
 
 /** A shell condition that succeeds from the start of a change until it is confirmed or completely rolled back. */
-export const isChangeUnconfirmed: Script = script`[ -d ${rollbackDirectory} ]`;
+export const isChangeUnconfirmed: Script = script`[ -n "$(${listChanges})" ]`;

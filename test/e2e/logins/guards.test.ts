@@ -13,6 +13,7 @@ import {
   beginUnconfirmedChange,
   rollBackAbandonedChange,
   rollbackDirectory,
+  userRollbackPrefix,
 } from "../../../src/host/shell/unconfirmed-change.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { publicKey } from "../../contract/public-keys.ts";
@@ -246,6 +247,21 @@ describeLab("guards on the objects that a login needs", () => {
       expect(await sh(`cat ${path} 2>/dev/null; true`)).not.toContain(text);
     },
   );
+
+  test.each([
+    ["its own change", true, "true"],
+    ["the change of another user", false, "chown -R plain . && chmod -R a+rwx ."],
+    ["a change that other users can modify", false, "chmod 777 ."],
+    ["a change from before a reboot", false, "touch -d yesterday ."],
+  ])("a login without become finds %s: %s", async (_, isRolledBack, alter) => {
+    const directory = `${userRollbackPrefix}2`;
+    await prepare(
+      `mkdir -m 700 ${directory} ${directory}/pending-2 && cd ${directory} && echo 'touch /tmp/undone' >undo && chown -R deploy . && ${alter}`,
+      `rm -rf ${directory} /tmp/undone`,
+    );
+    await sh(script`runuser -u deploy -- sh -c ${rollBackAbandonedChange.text}`.text);
+    expect(await sh("ls /tmp/undone 2>/dev/null; true")).toBe(isRolledBack ? "/tmp/undone" : "");
+  });
 
   test("keeps the repair of a configuration although sshd's runtime directory is missing", async () => {
     await made("directory", { path: "/srv/connected" });
