@@ -214,9 +214,7 @@ class StoryRun {
       if (changed.length > 0) throw new Violation("G1 a rejected plan changes the host", changed);
       return;
     }
-    const isSameHandler = isDeepStrictEqual(
-      ...([steps, this.steps].map(listNotifiers) as [unknown, unknown]),
-    );
+    const isSameHandler = haveSameNotifiers(this.steps, steps);
     const accepted = this.steps;
     this.steps = steps;
     const differences = await this.apply(plan);
@@ -277,6 +275,16 @@ class StoryRun {
 
 const listNotifiers = (steps: readonly Step[]): readonly string[] =>
   steps.filter((step) => step.notifies && step.when !== false).map((step) => `${step.kind} ${step.name}`);
+
+/** A handler runs once if an applied step starts to notify it, even if that step is disabled at the same time. */
+function haveSameNotifiers(before: readonly Step[], after: readonly Step[]): boolean {
+  const wasSilent = (name: string) =>
+    before.some((step) => step.name === name && step.when !== false && !step.notifies);
+  return (
+    isDeepStrictEqual(listNotifiers(before), listNotifiers(after)) &&
+    !after.some(({ name, notifies }) => notifies && wasSilent(name))
+  );
+}
 
 /** Runs a story in the working directory. */
 export async function runStory(story: Story, product: Product, stage: Stage): Promise<StoryResult> {
