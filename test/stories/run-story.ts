@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { checkEffect } from "./oracle/check-effect.ts";
-import { checkManualFilesSurvive, checkPlanIsComplete } from "./oracle/check-plan.ts";
+import { checkManualFilesSurvive, checkPlanIsComplete, watchEditedFiles } from "./oracle/check-plan.ts";
 import {
   announcesLeftover,
   covers,
@@ -52,6 +52,10 @@ const rollbackMilliseconds = 90_000;
 /** Returns whether an apply failed for a package that the plan reported as missing. Only the apply updates the lists. */
 const missesPackage = (planText: string, applyText: string): boolean =>
   /^Warning: Package not found/m.test(planText) && /package\s+lists\s+do\s+not\s+contain/.test(applyText);
+
+/** Returns whether an apply failed for a repository that the plan could not read either. */
+const missesRepository = (planText: string, applyText: string): boolean =>
+  /^Warning: Failed to read the Git repository/m.test(planText) && /fatal: repository/.test(applyText);
 
 /** No login reads the files in this directory, so changing them needs no new login. */
 const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
@@ -175,11 +179,12 @@ class StoryRun {
 
   /**
    * Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused, or undefined if it
-   * failed as the plan had warned: by rolling back a lockout, or by not finding a package.
+   * failed as the plan had warned: by rolling back a lockout, or by not finding a package or a repository.
    */
   private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[] | undefined> {
     const planText = this.output;
     this.attempted.push(...plan);
+    const listRewritten = watchEditedFiles(planText, this.stage.host.rootDirectory);
     const hasSucceeded = await this.run("apply", "saved.plan");
     const differences = await this.observe();
     if (differences.some(({ key }) => !isInStoryDirectory(key)) && !(await this.stage.canLogIn())) {
@@ -190,13 +195,13 @@ class StoryRun {
     }
     if (!hasSucceeded) {
       if (lockoutWarning.test(planText) && this.output.includes("rolled back")) return undefined;
-      if (missesPackage(planText, this.output)) return undefined;
+      if (missesPackage(planText, this.output) || missesRepository(planText, this.output)) return undefined;
       const name = /with story \/ (\w+)/.exec(this.output)?.[1];
       const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";
       throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
     }
     try {
-      checkPlanIsComplete(plan, differences, planText);
+      checkPlanIsComplete(plan, differences, planText, listRewritten());
     } catch (error) {
       this.record(error);
     }

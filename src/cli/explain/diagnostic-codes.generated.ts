@@ -161,6 +161,7 @@ export const diagnosticCodes: readonly string[] = [
   "gid-in-use",
   "git-local-changes",
   "git-ref-moved",
+  "git-remote-unreadable",
   "group-in-use",
   "guarded-file-rejected",
   "handler-notified-too-late",

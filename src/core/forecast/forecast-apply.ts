@@ -85,7 +85,8 @@ export function listExpectedErrors(
 }
 
 /** Checks whether a warning states that the step will fail. It is a warning only so that other hosts can proceed. */
-export const announcesFailure = ({ code }: Diagnostic): boolean => code === "git-local-changes";
+export const announcesFailure = ({ code }: Diagnostic): boolean =>
+  code === "git-local-changes" || code === "git-remote-unreadable";
 
 /** The codes of the errors that depend only on the objects at the paths of their step. */
 const pathErrorCodes: ReadonlySet<string> = new Set([

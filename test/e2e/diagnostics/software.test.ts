@@ -60,6 +60,10 @@ git -c user.name=a -c user.email=a@localhost commit -qm first`),
       settings: `${checkout("misspelled")}; ref = "mian"`,
       detail: 'Did you mean "main"',
     });
+    triggers("git", "git-remote-unreadable", {
+      settings: 'path = "/srv/mistyped"; url = "http://127.0.0.1:1/shop.git"',
+      detail: "unable to access",
+    });
     triggers("git", "git-local-changes", {
       earlier: checkout("edited"),
       drift: "echo b >/srv/edited/page",

@@ -1,4 +1,5 @@
 /** @module Compares a plan with the differences that its apply caused (G3 and G4). */
+import { lstatSync } from "node:fs";
 import { basename } from "node:path";
 import { covers, getKind, listKeptPaths, modifiesHost, type PlannedChange } from "./planned-change.ts";
 import type { Difference, Snapshot } from "./snapshot.ts";
@@ -51,13 +52,33 @@ const mayCancelOut = (a: PlannedChange, b: PlannedChange): boolean =>
   getObject(a) === getObject(b) || recreatesFile(a, b) || recreatesFile(b, a);
 
 /**
+ * Returns a function that lists which of the files with later edits have been replaced since this call. Reverting such
+ * a file and editing it again can restore its content, which snapshots cannot show.
+ *
+ * @param root the root directory of the host
+ */
+export function watchEditedFiles(planText: string, root: string): () => readonly string[] {
+  const paths = [...planText.matchAll(/(\S+) receives the edits of later steps/g)].map(([, path]) => path!);
+  const getVersion = (path: string) =>
+    lstatSync(root + path, { bigint: true, throwIfNoEntry: false })?.ctimeNs;
+  const before = paths.map(getVersion);
+  return () => paths.filter((path, index) => getVersion(path) !== before[index]);
+}
+
+const revertsDrift = (change: PlannedChange, rewritten: readonly string[]): boolean =>
+  change.conn3x.reasons?.some(({ kind }) => kind === "drift") === true &&
+  rewritten.some((key) => covers(change, { key, before: "", after: "" }));
+
+/**
  * Throws a Violation if the plan omits a difference, or shows a change that caused none.
  * @param planText the printed plan, which includes the warnings that the JSON plan does not contain
+ * @param rewritten the result of {@link watchEditedFiles}
  */
 export function checkPlanIsComplete(
   plan: readonly PlannedChange[],
   differences: readonly Difference[],
   planText: string,
+  rewritten: readonly string[],
 ): void {
   const changes = plan.filter(modifiesHost);
   for (const difference of differences.filter(({ key }) => !isRecord(key))) {
@@ -69,6 +90,7 @@ export function checkPlanIsComplete(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
       !statesUncertainty(change) &&
+      !revertsDrift(change, rewritten) &&
       // The files that a removal keeps may be all that is left of its object.
       !(change.conn3x.effect === "removed" && listKeptPaths(change).length > 0) &&
       !differences.some((difference) => covers(change, difference)) &&

@@ -9,6 +9,7 @@ export interface PlannedChange {
   readonly change: Readonly<Record<"before" | "after", Settings | null>>;
   readonly conn3x: {
     readonly effect: string;
+    readonly reasons?: readonly { readonly kind: string }[];
     readonly keeps?: string;
     readonly data_loss?: unknown;
     readonly besides?: readonly string[];

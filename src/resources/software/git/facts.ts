@@ -53,6 +53,8 @@ export interface GitFacts extends ResolvedDirectory {
    * successfully.
    */
   readonly remote?: ReadonlyMap<string, string>;
+  /** The reason why the branches and tags of the remote repository could not be listed before a change. */
+  readonly remoteFailure?: string;
   /** The default branch of the remote repository. It is only read during a refresh, and if `ref` is not set. */
   readonly defaultBranch?: string | undefined;
   /** The work that keeps a checkout on the host, apart from modified files. It is only read for the plan of a removal. */

@@ -53,7 +53,7 @@ import { checkOut } from "./check-out.ts";
 import { gitDelivery, listEditedFiles } from "./delivery.ts";
 import { type GitCheckoutStatus, type GitFacts, gitFacts } from "./facts.ts";
 import { listCheckoutFiles } from "./list-files.ts";
-import { remoteReferences, warnOfMovedRef } from "./remote.ts";
+import { remoteReferences, warnOfMovedRef, warnOfUnreadableRemote } from "./remote.ts";
 import { deleteCheckout, describeRemoval, withLocalWork } from "./remove.ts";
 import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 
@@ -109,6 +109,7 @@ export const gitKind = defineStep({
       meetsPreconditions
         ? [
             ...checkRef(definiteValue(planned.ref), facts),
+            ...warnOfUnreadableRemote(facts),
             ...warnAboutEdits(planned, facts),
             ...warnAboutOwner(planned, facts.checkout?.owner),
           ]

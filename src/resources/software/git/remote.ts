@@ -1,5 +1,6 @@
 /** @module Lists the references of a checkout's remote repository, and compares them with the checkout. See git-ls-remote(1). */
 import {
+  type Diagnostic,
   definiteValue,
   enterDirectory,
   excerpt,
@@ -21,6 +22,8 @@ import { type GitSettings, isCommit } from "./schema.ts";
 
 /** The timeout for listing the references of a remote repository, in seconds. */
 const listTimeout = 60;
+
+const failureMarker = "failed";
 
 /** Limits an optional listing to a few seconds. */
 const shortLimit = raw("! command -v timeout >/dev/null || c3x_limit='timeout -s KILL 10'; ");
@@ -60,8 +63,8 @@ cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
 
 /**
  * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch or tag, whereas a plan reads
- * all of them to validate `ref`. So does an apply if an existing checkout may already be at `ref`. Failures are then
- * ignored, because an earlier step may set up access, and the checkout script reports them otherwise.
+ * all of them to validate `ref`. So does an apply if an existing checkout may already be at `ref`. A failure is then
+ * only recorded, because an earlier step may set up access, and the checkout script reports it otherwise.
  */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -95,20 +98,19 @@ export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
         timeout: listTimeout,
       };
     const mayBeCurrent = checkout?.url === url && purpose !== "refresh" && purpose !== "verify";
-    if ((mayBeCurrent || (isPlanRead(purpose) && ref !== undefined)) && !isCommit(settings.commit))
+    if ((mayBeCurrent || isPlanRead(purpose)) && !isCommit(settings.commit))
       return {
         type: "slow",
-        script: script`(${list(["refs/heads/*", "refs/tags/*", ref ?? "HEAD"])}) || :`,
+        script: script`(${list(["refs/heads/*", "refs/tags/*", ref ?? "HEAD"])}) || echo ${failureMarker}`,
         timeout: listTimeout,
       };
     return undefined;
   },
   parse({ response: { status: exit, stdout, stderr }, facts }) {
-    if (exit !== 0)
-      throw new ResponseError(
-        `cannot be compared with the remote repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
-      );
+    const reason = stderr.toString("utf8").trim().split("\n", 1)[0]!;
+    if (exit !== 0) throw new ResponseError(`cannot be compared with the remote repository: ${reason}`);
     const text = stdout.toString("utf8");
+    if (text.trim() === failureMarker) return { ...facts, remoteFailure: reason };
     // The commit of an annotated tag follows the tag object, and replaces it.
     const rows = [...text.matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)(?:\^\{\})?$/gm)];
     const defaultBranch = /^ref: refs\/heads\/(\S+)\tHEAD$/m.exec(text)?.[1];
@@ -117,6 +119,16 @@ export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
       : { ...facts, defaultBranch, remote: new Map(rows.map(([, commit, name]) => [name!, commit!])) };
   },
 };
+
+/**
+ * Reports a repository that the plan could not read. The diagnostic is a warning while an earlier change may set up access,
+ * or while other hosts can proceed. Otherwise the core turns it into an error.
+ */
+export function warnOfUnreadableRemote({ remoteFailure }: GitFacts): readonly Diagnostic[] {
+  if (remoteFailure === undefined) return [];
+  const detail = `The host could not read the repository: ${remoteFailure}\nThe step will fail unless an earlier step resolves this. Check url and ssh_key_file, and that the host can reach the server.`;
+  return [warningAt("url", "git-remote-unreadable", "Failed to read the Git repository", detail)];
+}
 
 /** Warns if `ref` now selects other code than the checkout, which follows only the commits of its branch. */
 export function warnOfMovedRef({
