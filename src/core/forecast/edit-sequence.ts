@@ -50,7 +50,7 @@ interface Edit<C> {
  * Applies the edits of each file to a copy of its content, in the order of the apply.
  *
  * @param changes the deletions, followed by the other changes in dependency order, with shared objects marked as kept
- * @returns the diffs of the changes that edit a file which is edited more than once
+ * @returns the diffs of the changes that share their file with another edit, or leave their previous part to another step
  */
 export function diffEditsInSequence<C extends EditChange>(
   changes: readonly C[],
@@ -59,7 +59,8 @@ export function diffEditsInSequence<C extends EditChange>(
   const edits = listEdits(changes);
   const byFile = groupBy(edits, ({ file }) => file);
   const diffs = new Map<C, FileDiff[]>();
-  for (const { change, file } of edits) if (byFile.get(file)!.length > 1) diffs.set(change, []);
+  for (const { change, file } of edits)
+    if (change.leavesPrior || byFile.get(file)!.length > 1) diffs.set(change, []);
   const [edited, privateFiles] = [new Map<string, TextFile>(), new Set<string>()];
   for (const { change, isRemoval, kind, object, file, current, getOperations } of edits) {
     if (!diffs.has(change)) continue;
