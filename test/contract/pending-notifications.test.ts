@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { classifyEffect } from "../../src/engine/json/index.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -37,13 +38,15 @@ async function apply(steps: Steps): Promise<number> {
 }
 
 test.each([
-  ["a new file", file("one")],
-  ["an overwritten file", file("conf")],
-  ["a line", line],
-  ["a deletion", absent("conf")],
-])("runs the handler after a run was killed while creating %s", async (_, a) => {
+  ["a new file", file("one"), "adopted"],
+  ["an overwritten file", file("conf"), "adopted"],
+  ["a line", line, "adopted"],
+  ["a deletion", absent("conf"), "recorded"],
+])("runs only the handler after a run was killed while creating %s", async (_, a, effect) => {
   await apply({});
   await embedded.killAfter(toCircuit({ a }), /_a\[/, postponed);
+  const { changes } = await embedded.plan(toCircuit({ a }));
+  expect(changes.filter(({ member }) => member === "a").map(classifyEffect)).toEqual([effect]);
   expect(await apply({ a })).toBe(2);
   expect(await apply({ a })).toBe(2);
 });

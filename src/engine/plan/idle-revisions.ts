@@ -20,6 +20,8 @@ export const getRevision = (object: Value): Value | undefined => getFields(objec
  */
 export function isQuiet(step: PlannedInstance): boolean {
   const { action, drift, edits, removesNothing } = step.decision;
+  // An interrupted create may have performed the operations already, and its handlers have not run since.
+  if (step.hasInterruptedCreate) return false;
   // An interrupted run may have removed the object, which only a refresh would have recorded as drift.
   if (removesNothing && !wasRefreshed(step.existing!)) return false;
   if (action !== "update" && hasUnrevisedChange(step)) return false;

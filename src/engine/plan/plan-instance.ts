@@ -167,6 +167,7 @@ function toPlannedInstance(
     existing,
     priorPrivate: priorPrivateData(existing, interruptedCreate),
     unsettled,
+    ...(interruptedCreate && { hasInterruptedCreate: true }),
     ...(interruptedCreate && !isNull(interruptedCreate.object) && { resumesCreate: true }),
     self,
     config: unchanged ?? pack(config),
@@ -336,7 +337,7 @@ async function requestPlans(
  */
 function buildDecision(
   { first, final }: ProviderPlanResponses,
-  { loaded, refreshed, interruptedCreate }: InstanceToPlan,
+  { loaded, refreshed }: InstanceToPlan,
   { existing, forced }: Pick<ProviderPlanInput, "existing"> & { readonly forced: Reason | undefined },
   dependencies: readonly DependencyChange[],
 ): Decision {
@@ -345,8 +346,7 @@ function buildDecision(
     ...chooseAction(first, existing, refreshed, forced),
   };
   const { action } = decision;
-  // An interrupted create may have performed the operations already, and its handlers have not run since.
-  const needsNoOperation = final.decision.needsNoOperation && interruptedCreate === undefined;
+  const { needsNoOperation } = final.decision;
   return {
     ...decision,
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.

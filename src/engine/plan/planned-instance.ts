@@ -39,6 +39,8 @@ export interface PlannedInstance {
   readonly priorPrivate: Uint8Array;
   /** Whether an earlier apply was interrupted while updating this object, which may have left it partly changed. */
   readonly unsettled: boolean;
+  /** True if an earlier apply began to create this object, and did not record the result. */
+  readonly hasInterruptedCreate?: true;
   /** True if an earlier apply began to create this object, and the object exists. */
   readonly resumesCreate?: true;
   /** True for a handler that has not run since an earlier apply changed the object of a step that is now idle. */
