@@ -103,7 +103,7 @@ describe("the HTTP backend", () => {
         const timer = setInterval(() => response.write("{"), 20);
         response.on("close", () => clearInterval(timer));
       },
-      { timeout: 200, total: 500 },
+      { total: 500 },
     );
     expect(await readErrorDetail(backend)).toMatch(/the server did not respond in time/);
     expect(requests).toBe(1);

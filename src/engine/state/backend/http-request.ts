@@ -73,7 +73,7 @@ const isRetryableStatus = (status: number): boolean => status === 429 || (status
  * name.
  */
 const isPermanentError = (error: unknown): boolean =>
-  /CERT|TLS|SSL|EPROTO|UNABLE_TO_|ALTNAME|SELF_SIGNED|ENOTFOUND|TOO_MANY|TOO_LONG|ERR_INVALID/.test(
+  /CERT|TLS|SSL|EPROTO|UNABLE_TO_|ALTNAME|SELF_SIGNED|ENOTFOUND|TOO_MANY|TOO_LONG|TOO_SLOW|ERR_INVALID/.test(
     String((error as NodeJS.ErrnoException).code),
   );
 
@@ -133,7 +133,11 @@ function sendOnce(
   const { timeout } = transport;
   return new Promise((resolve, reject) => {
     // The socket's idle timeout never fires if a server keeps sending data slowly, so enforce a deadline as well.
-    const timer = setTimeout(() => fail("timed out", "ETIMEDOUT"), Math.max(0, deadline - Date.now()));
+    // A timer can fire just before the clock reaches the deadline, so this error has a code that prevents a retry.
+    const timer = setTimeout(
+      () => fail("the server did not respond in time", "TOO_SLOW"),
+      Math.max(0, deadline - Date.now()),
+    );
     const options = {
       method,
       // Do not reuse connections, because an idle connection would keep the process alive.
