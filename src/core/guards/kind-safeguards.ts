@@ -35,8 +35,11 @@ export function mayChangeOwnLogin(
   { access }: Session,
 ): boolean {
   if (isOneOf("sudoers")(kind)) return true;
-  const users = isOneOf("user group authorized_key")(kind)
-    ? [object.name, object.user, object.members].flat()
-    : [];
+  // Whether the login is a member of a group can only be determined on the host.
+  const isAbsent = object.state === "absent";
+  if (isOneOf("group")(kind))
+    return isAbsent || typeof object.gid === "number" || Array.isArray(object.members);
+  if (isOneOf("user")(kind) && object.name === "sshd") return true;
+  const users = isOneOf("user authorized_key")(kind) ? [object.name, object.user] : [];
   return users.some((user) => typeof user === "string" && access.actsAs(user));
 }

@@ -263,6 +263,25 @@ describeLab("guards on the objects that a login needs", () => {
     expect(await sh("ls /tmp/undone 2>/dev/null; true")).toBe(isRolledBack ? "/tmp/undone" : "");
   });
 
+  test.each([
+    ["gid = 3001", "groupmod -g 3001 staffers", "staffers:x:3001:deploy"],
+    ["members = []", "gpasswd -d deploy staffers", "staffers:x:3000:"],
+    ['state = "absent"', "groupdel staffers", ""],
+  ])("completes the change of a group to %s that a killed run has left", async (setting, command, entry) => {
+    await sh("groupadd -g 3000 -U deploy staffers");
+    onTestFinished(async () => void (await host().exec("groupdel staffers")));
+    await sh(
+      beginUnconfirmedChange({
+        ...{ id: "1", directory: rollbackDirectory, seconds: 600 },
+        change: script`cp -a /etc/group /etc/gshadow ${rollbackDirectory}; sh -c ${command}`,
+        undo: script`cd ${rollbackDirectory} && cp -a group gshadow /etc`,
+      }).text,
+    );
+    await createStepRunner(lab).run({ a: ["group", `name = "staffers"; ${setting}`] }, "apply -auto-approve");
+    await sh(rollBackAbandonedChange.text);
+    expect(await sh("getent group staffers || :")).toBe(entry);
+  });
+
   test("keeps the repair of a configuration although sshd's runtime directory is missing", async () => {
     await made("directory", { path: "/srv/connected" });
     await sh(`echo NoSuchOption yes >${dropIn}; rmdir /run/sshd`);
