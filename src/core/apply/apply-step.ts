@@ -189,7 +189,8 @@ export async function buildStepResponse(
     const state = assignRevision(filled, () => revision ?? context.generateRevision());
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
-    if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, desired));
+    if (!isCreate(localRequest) || !after.wasUpToDate)
+      context.changedLocks.add(lockKey(context, session, kind, desired));
     const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
     const secrets = await hashAppliedSecrets(
       context.hashes,

@@ -163,7 +163,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
 }
 
 /**
- * Checks whether the step manages an entry, such as an authorized key, in a file that an update or delete has already
+ * Checks whether the step manages an entry, such as an authorized key, in a file that another change has already
  * edited during this run. That edit may have deleted the entry, so the step must be allowed to create it rather than
  * fail because there is nothing to adopt. The check also matches a few resource types that do not edit files, such as
  * `alternatives`.
