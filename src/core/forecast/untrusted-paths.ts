@@ -18,7 +18,8 @@ export const makesPathUntrusted = (
     (claim) => isWithin(removeExtraSlashes(path), claim.written) && grantsWriteAccess(claim, trustedUsers),
   );
 
-function grantsWriteAccess(
+/** Checks whether a step's owner, mode or ACL entry is certain to let an untrusted user modify its own path. */
+export function grantsWriteAccess(
   { instance: { planned }, setting, fileType, fills, grants }: PathRequirement,
   trustedUsers: readonly string[],
 ): boolean {

@@ -14,6 +14,7 @@ import { findEditConflicts } from "../claims/edit-conflicts.ts";
 import { findEntryConflicts } from "../claims/entry-conflicts.ts";
 import { findAclMaskConflicts } from "./acl-mask-conflicts.ts";
 import { findAttributeConflicts } from "./attribute-conflicts.ts";
+import { findCapabilityConflicts } from "./capability-conflicts.ts";
 import { findDeliveryConflicts } from "./delivery-conflicts.ts";
 import { findEmptyDirectoryConflicts } from "./empty-directory-conflicts.ts";
 import { findMovedFileConflicts } from "./moved-file-conflicts.ts";
@@ -140,6 +141,7 @@ export function findConflicts(
     ...findPurgeConflicts(claims),
     ...findDeliveryConflicts(claims),
     ...findAclMaskConflicts(claims),
+    ...findCapabilityConflicts(claims),
     ...(isCompletePlan ? findMovedFileConflicts(claims, instances) : []),
     ...findUnlistedFileConflicts(claims),
   ];

@@ -1,0 +1,39 @@
+/**
+ * @module Detects a step that lets other users modify a file with managed capabilities. A change of the owner clears the
+ * capabilities, and the `capabilities` kind refuses to grant them to such a file.
+ */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatEndpoint } from "../../host/login/index.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { withAncestors } from "../../values/host-path.ts";
+import { grantsWriteAccess } from "../forecast/untrusted-paths.ts";
+import { hasSensitivePath, type PathRequirement } from "./path-conflicts.ts";
+import { describeInstance, diagnosticLocation, precedes } from "./planned-instance.ts";
+
+/** Returns an error for each file that would be left with capabilities that no later apply can restore. */
+export function findCapabilityConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
+  const granters = claims.filter(({ amends, mustExist }) => amends === "capabilities" && mustExist);
+  if (granters.length === 0) return [];
+  const changing = groupBy(claims.filter(isChanging), ({ path, host }) => `${path} ${host}`);
+  return granters.flatMap((granter) => {
+    // If the capabilities are granted after the other change, their own plan check reports the problem.
+    const isRefusedAlready = (other: PathRequirement) =>
+      isChanging(granter) && precedes(other.instance, granter.instance);
+    const other = withAncestors(granter.path)
+      .flatMap((path) => changing.get(`${path} ${granter.host}`) ?? [])
+      .find((one) => grantsWriteAccess(one, ["root"]) && !isRefusedAlready(one));
+    return other === undefined ? [] : [capabilityConflictError(granter, other)];
+  });
+}
+
+const isChanging = ({ instance }: PathRequirement): boolean => instance.decision?.action !== "none";
+
+function capabilityConflictError(granter: PathRequirement, other: PathRequirement): Diagnostic {
+  const path = [granter, other].some(hasSensitivePath) ? "a file" : granter.path;
+  return errorDiagnostic(
+    "conflicting-path-attributes",
+    "Conflicting path attributes",
+    `On ${formatEndpoint(granter.endpoint)}, ${describeInstance(granter.instance)} grants capabilities to ${path}, and ${describeInstance(other.instance)} lets users other than root change or replace that file. They could then run any program with the capabilities. Keep the file and its directories writable only by root, or use AmbientCapabilities in a systemd unit instead.`,
+    diagnosticLocation(other.instance),
+  );
+}
