@@ -79,8 +79,11 @@ export function useDirectories(
   // A stored object has no facts, so its records stand in for the paths that only the host can resolve.
   const recorded = isReleased || scope.kind.otherPaths === undefined ? [] : (directories?.keys() ?? []);
   const paths = [...listPaths(scope, object), ...recorded];
-  if (paths.length > 0)
-    getRegistry(scope).use(getObjectKey(scope, object), { paths, needsParents: !isReleased });
+  if (paths.length === 0) return;
+  const files = listOccupiedPaths(scope.kind.schema, object)
+    .filter(({ occupant }) => occupant?.fileType === "file" || occupant?.fileType === "link")
+    .map(({ path }) => removeExtraSlashes(path));
+  getRegistry(scope).use(getObjectKey(scope, object), { paths, needsParents: !isReleased, files });
 }
 
 /** Returns an object's records, completed with the directories on its paths that were created for other instances. */

@@ -6,6 +6,8 @@ interface DirectoryUse {
   readonly paths: readonly string[];
   /** Whether the instance also needs the parents of its paths. */
   readonly needsParents: boolean;
+  /** Those of the paths at which the instance needs a file or a link, so that a directory there is only in the way. */
+  readonly files?: readonly string[] | undefined;
 }
 
 /** The origins and users of the directories on one host, as far as the current run has seen them. */
@@ -21,12 +23,13 @@ export class DirectoryRegistry {
   readonly #needed = new Map<string, number>();
 
   /** Registers paths for the object with the given key, in addition to those that it already uses. */
-  use(object: string, { paths, needsParents }: DirectoryUse): void {
+  use(object: string, { paths, needsParents, files }: DirectoryUse): void {
     const known = this.#uses.get(object);
     this.release(object);
     const use = {
       paths: known === undefined ? paths : [...new Set([...known.paths, ...paths])],
       needsParents: needsParents || known?.needsParents === true,
+      files,
     };
     this.#uses.set(object, use);
     this.#count(use, 1);
@@ -49,9 +52,11 @@ export class DirectoryRegistry {
     return this.#needed.has(directory);
   }
 
-  #count({ paths, needsParents }: DirectoryUse, change: 1 | -1): void {
-    addToCounts(this.#declared, paths, change);
-    addToCounts(this.#needed, needsParents ? paths.flatMap(withAncestors) : paths, change);
+  #count({ paths, needsParents, files = [] }: DirectoryUse, change: 1 | -1): void {
+    const mayBeDirectory = (path: string) => !files.includes(path);
+    const needed = needsParents ? paths.flatMap(withAncestors) : paths;
+    addToCounts(this.#declared, paths.filter(mayBeDirectory), change);
+    addToCounts(this.#needed, needed.filter(mayBeDirectory), change);
   }
 }
 
