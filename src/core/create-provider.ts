@@ -120,6 +120,7 @@ export function createProvider({
     peers: new Map(),
     changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
+    rewrittenFiles: new Map(),
     guardedPaths: new Map(),
     hostsWithNewKeys: new Set(),
     writes: createWriteGuard(),

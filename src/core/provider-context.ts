@@ -57,9 +57,11 @@ export interface ProviderContext {
   readonly objects: WrittenObjectTracker;
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
-  /** The objects that this run has updated or removed, identified by their lock key, which is usually a file path. */
+  /** The objects that this run has written or removed, identified by their lock key, which is usually a file path. */
   readonly changedLocks: Set<string | undefined>;
   readonly deliveries: DeliveryRegistry;
+  /** The content that files will have after the planned `replace` steps, by lock key. */
+  readonly rewrittenFiles: Map<string, Buffer>;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
   /** The hosts whose SSH host key this run has replaced. */

@@ -51,6 +51,8 @@ export type ChangeReasonKind =
   | "cannot_update"
   /** The step edits a file that an earlier step no longer delivers. */
   | "no_longer_delivered"
+  /** An earlier step changes the step's file, so the edit has to be repeated. */
+  | "file_rewritten"
   | "last_apply_failed"
   /** The user requested the replacement with `-replace`. */
   | "requested"

@@ -1,5 +1,14 @@
 /** Objects that pass from one step to another in the embedded engine, and the data loss that its plans report. */
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { reasonData } from "../../src/engine/json/action-names.ts";
@@ -126,6 +135,35 @@ test("writes an adopted line again if the same run removed it for a step with an
   await apply(step("a", "line", `path = "${at("f")}"\nline = "port 1"`));
   await apply(step("b", "line", `path = "${at("f")}"\nline = "port 1"\nregexp = "^port"`));
   expect(readFileSync(at("f"), "utf8")).toBe("port 1\n");
+});
+
+test.each([
+  ["line", 'regexp = "^k="\nstate = "absent"', ""],
+  ["replace", 'regexp = "k=1"\nreplacement = "k=2"', "k=2\n"],
+])("repeats a later %s step after replace has written its text again", async (kind, settings, content) => {
+  const circuit =
+    step("a", "replace", `path = "${at("f")}"\nregexp = "old"\nreplacement = "k=1"`) +
+    step("b", kind, `path = "${at("f")}"\n${settings}`) +
+    step("c", "replace", `path = "${at("f")}"\nregexp = "unrelated"\nreplacement = ""`);
+  writeFileSync(at("f"), "old\n");
+  await apply(circuit);
+  writeFileSync(at("f"), "old\n");
+  const { plan } = await embedded.apply(circuit);
+  expect(readFileSync(at("f"), "utf8")).toBe(content);
+  expect(plan.changes.map(({ decision }) => decision.reasons[0]?.kind)).toEqual([
+    "drift",
+    "file_rewritten",
+    undefined,
+  ]);
+});
+
+test.each([
+  ["file", 'content = "text"'],
+  ["link", 'target = "text"'],
+])("replaces a directory that it created as a parent with a %s", async (kind, settings) => {
+  await apply(file("a", "parent/f"));
+  await apply(step("b", kind, `path = "${at("parent")}"\n${settings}`));
+  expect(lstatSync(at("parent")).isDirectory()).toBe(false);
 });
 
 test("plans no work and no handler if two steps exchange their lines", async () => {

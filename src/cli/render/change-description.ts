@@ -192,6 +192,8 @@ export function describeReason(
       return "its last apply failed";
     case "no_longer_delivered":
       return "an earlier step no longer delivers its file";
+    case "file_rewritten":
+      return "an earlier step changes its file";
     case "requested":
       return "-replace was used";
     case "deposed":

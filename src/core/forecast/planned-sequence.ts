@@ -198,6 +198,7 @@ const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
   "dependency_replaced",
   "dependency_updated",
   "drift",
+  "file_rewritten",
   "gone",
   "last_apply_failed",
   "requested",
@@ -329,7 +330,10 @@ class Modifications {
    * only makes the plan inexact, because the apply reads the object again. A similar name is therefore not enough.
    */
   mayCauseWork(step: Modification): boolean {
-    return this.mayAffect(step, { type: "paths" }, (one) => hasSeparatePaths(one, step.footprint));
+    const { claims } = step.footprint;
+    const needsAbsence = claims.length > 0 && claims.every(({ fileType }) => fileType === "absent");
+    const cause = { type: "paths", ...(needsAbsence && { aspect: "existence" as const }) } as const;
+    return this.mayAffect(step, cause, (one) => hasSeparatePaths(one, step.footprint));
   }
 
   /**

@@ -28,6 +28,7 @@ import { planInheritedDirectories, recordPlannedProvenance } from "../claims/pro
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
+import { isUndoneByRewrite, recordRewrite } from "../later-edits/rewritten-files.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -57,7 +58,10 @@ export async function planResource(context: ProviderContext, request: PlanReques
       ? new Map()
       : await inspectLocalFiles(kind, request.config);
     const data = decodePrivate(kind.schema, request.priorPrivate);
-    const decided = await decideChange(context, kind, request, data, local);
+    const own = await decideChange(context, kind, request, data, local);
+    const decided = isUndoneByRewrite(context, kind, own)
+      ? await decideRepeatedEdit(context, kind, request, data, local)
+      : own;
     const outcome = withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned, data);
@@ -74,6 +78,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
+    recordRewrite(context, kind, planned, checkResult.facts);
     // The current content of a file that an earlier step delivers again does not affect the edit.
     const checked = editsDeliveredFile(context, kind, planned, "pending")
       ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
@@ -247,6 +252,19 @@ function plannedPrivate(
     typeof id === "string" ? id : undefined,
     checkResult.existedBefore,
   );
+}
+
+/** Plans an update of a step whose edit an earlier step will undo. */
+async function decideRepeatedEdit(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  data: PrivateData,
+  local: LocalFiles,
+): Promise<PlannedValuesAndAction> {
+  const outcome = await decideChange(context, kind, { ...request, unsettled: true }, data, local);
+  const own = outcome.decision.reasons.filter((reason) => reason.kind !== "last_apply_failed");
+  return { ...outcome, decision: { ...outcome.decision, reasons: [{ kind: "file_rewritten" }, ...own] } };
 }
 
 async function decideChange(
