@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { checkEffect } from "./oracle/check-effect.ts";
 import { checkManualFilesSurvive, checkPlanIsComplete, watchEditedFiles } from "./oracle/check-plan.ts";
+import { failsAsWarned, losesIdToNewAccount, mayDeclareChangeOfPeer } from "./oracle/exceptions.ts";
 import {
   announcesLeftover,
   covers,
@@ -48,14 +49,6 @@ const lockoutWarning =
 
 /** The time within which a host must roll back the lockout of a killed run. The product's timer takes 40 seconds. */
 const rollbackMilliseconds = 90_000;
-
-/** Returns whether an apply failed for a package that the plan reported as missing. Only the apply updates the lists. */
-const missesPackage = (planText: string, applyText: string): boolean =>
-  /^Warning: Package not found/m.test(planText) && /package\s+lists\s+do\s+not\s+contain/.test(applyText);
-
-/** Returns whether an apply failed for a repository that the plan could not read either. */
-const missesRepository = (planText: string, applyText: string): boolean =>
-  /^Warning: Failed to read the Git repository/m.test(planText) && /fatal: repository/.test(applyText);
 
 /** No login reads the files in this directory, so changing them needs no new login. */
 const isInStoryDirectory = (key: string): boolean => key.startsWith("/srv/story/");
@@ -179,7 +172,7 @@ class StoryRun {
 
   /**
    * Applies the saved plan, and checks G3 and G5. Returns the differences that the apply caused, or undefined if it
-   * failed as the plan had warned: by rolling back a lockout, or by not finding a package or a repository.
+   * rolled back a lockout that the plan had warned about, or failed because of a documented exception.
    */
   private async apply(plan: readonly PlannedChange[]): Promise<readonly Difference[] | undefined> {
     const planText = this.output;
@@ -195,7 +188,8 @@ class StoryRun {
     }
     if (!hasSucceeded) {
       if (lockoutWarning.test(planText) && this.output.includes("rolled back")) return undefined;
-      if (missesPackage(planText, this.output) || missesRepository(planText, this.output)) return undefined;
+      if (failsAsWarned(planText, this.output)) return undefined;
+      if (losesIdToNewAccount(this.steps, differences, this.output)) return undefined;
       const name = /with story \/ (\w+)/.exec(this.output)?.[1];
       const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";
       throw new Violation("G3 the apply fails after a valid plan", [`${kind} (${this.errorSummary})`]);
@@ -219,7 +213,7 @@ class StoryRun {
       if (changed.length > 0) throw new Violation("G1 a rejected plan changes the host", changed);
       return;
     }
-    const isSameHandler = haveSameNotifiers(this.steps, steps);
+    const isSameHandler = haveSameNotifiers(this.steps, steps) && !mayDeclareChangeOfPeer(this.steps, steps);
     const accepted = this.steps;
     this.steps = steps;
     const differences = await this.apply(plan);
