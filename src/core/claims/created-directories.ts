@@ -82,7 +82,7 @@ export function useDirectories(
   if (paths.length === 0) return;
   const files = listOccupiedPaths(scope.kind.schema, object)
     .filter(({ occupant }) => occupant?.fileType === "file" || occupant?.fileType === "link")
-    .map(({ path }) => removeExtraSlashes(path));
+    .flatMap(({ path }) => spell(scope, path));
   getRegistry(scope).use(getObjectKey(scope, object), { paths, needsParents: !isReleased, files });
 }
 

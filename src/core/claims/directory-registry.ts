@@ -6,7 +6,7 @@ interface DirectoryUse {
   readonly paths: readonly string[];
   /** Whether the instance also needs the parents of its paths. */
   readonly needsParents: boolean;
-  /** Those of the paths at which the instance needs a file or a link, so that a directory there is only in the way. */
+  /** The paths that must be a file or a link. A directory at such a path is not protected. */
   readonly files?: readonly string[] | undefined;
 }
 
