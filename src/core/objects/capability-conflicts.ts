@@ -1,6 +1,6 @@
 /**
- * @module Detects a step that lets other users modify a file with managed capabilities. A change of the owner clears the
- * capabilities, and the `capabilities` kind refuses to grant them to such a file.
+ * @module Detects a step that lets other users modify a file with managed capabilities. The `capabilities` kind refuses to
+ * grant them to such a file, so no apply could restore them once they are lost.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint } from "../../host/login/index.ts";
@@ -14,19 +14,30 @@ import { describeInstance, diagnosticLocation, precedes } from "./planned-instan
 export function findCapabilityConflicts(claims: readonly PathRequirement[]): readonly Diagnostic[] {
   const granters = claims.filter(({ amends, mustExist }) => amends === "capabilities" && mustExist);
   if (granters.length === 0) return [];
-  const changing = groupBy(claims.filter(isChanging), ({ path, host }) => `${path} ${host}`);
+  const changing = groupBy(claims.filter(grantsNewAccess), ({ path, host }) => `${path} ${host}`);
   return granters.flatMap((granter) => {
-    // If the capabilities are granted after the other change, their own plan check reports the problem.
+    // If the capabilities have to be granted after the other change, their own plan check reports the problem.
     const isRefusedAlready = (other: PathRequirement) =>
-      isChanging(granter) && precedes(other.instance, granter.instance);
+      hasOperations(granter) && precedes(other.instance, granter.instance);
     const other = withAncestors(granter.path)
       .flatMap((path) => changing.get(`${path} ${granter.host}`) ?? [])
-      .find((one) => grantsWriteAccess(one, ["root"]) && !isRefusedAlready(one));
+      .find((one) => !isRefusedAlready(one));
     return other === undefined ? [] : [capabilityConflictError(granter, other)];
   });
 }
 
-const isChanging = ({ instance }: PathRequirement): boolean => instance.decision?.action !== "none";
+const hasOperations = ({ instance: { decision } }: PathRequirement): boolean =>
+  decision?.action !== "none" && decision?.needsNoOperation !== true;
+
+/** Checks whether a change lets another user modify its path, although the step's stored object did not. */
+function grantsNewAccess(claim: PathRequirement): boolean {
+  if (!hasOperations(claim) || !grantsWriteAccess(claim, ["root"])) return false;
+  const { instance } = claim;
+  if (instance.decision?.action !== "update" || instance.existing === undefined || claim.grants) return true;
+  return !grantsWriteAccess({ ...claim, instance: { ...instance, planned: instance.existing.object } }, [
+    "root",
+  ]);
+}
 
 function capabilityConflictError(granter: PathRequirement, other: PathRequirement): Diagnostic {
   const path = [granter, other].some(hasSensitivePath) ? "a file" : granter.path;

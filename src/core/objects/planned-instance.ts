@@ -34,7 +34,7 @@ export interface PlannedInstance {
   /** The refreshed object with sensitivity marks removed, or undefined if there is none. */
   readonly existing?: { readonly object: Value } | undefined;
   /** The planned action, or undefined if the instance has not been planned yet. */
-  readonly decision?: { readonly action: string; readonly found?: string };
+  readonly decision?: { readonly action: string; readonly found?: string; readonly needsNoOperation?: true };
   /**
    * The canonical names that the host reported, such as `/run/x` for `/var/run/x`. Only set if they differ from the
    * configured names.
