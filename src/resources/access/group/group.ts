@@ -143,7 +143,7 @@ function checkGidIsFree(
       "gid",
       "gid-in-use",
       "GID is already in use",
-      `The group ${holder.name} already has the GID ${gid} on the host. Choose a different GID, or give ${holder.name} another one in an earlier step.`,
+      `The group ${holder.name} already has the GID ${gid} on the host. Choose a different GID, or change the GID of ${holder.name} in an earlier step.`,
     )
   );
 }

@@ -43,7 +43,7 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
       "uid",
       "uid-in-use",
       "UID is already in use",
-      `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID, or give ${holder.name} another one in an earlier step.`,
+      `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID, or change the UID of ${holder.name} in an earlier step.`,
     );
   if (process === undefined || !isBlockedByProcesses(planned, facts)) return undefined;
   const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
