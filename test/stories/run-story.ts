@@ -188,7 +188,7 @@ class StoryRun {
     }
     if (!hasSucceeded) {
       if (lockoutWarning.test(planText) && this.output.includes("rolled back")) return undefined;
-      if (failsAsWarned(planText, this.output)) return undefined;
+      if (failsAsWarned(plan, planText, this.output)) return undefined;
       if (losesIdToNewAccount(this.steps, differences, this.output)) return undefined;
       const name = /with story \/ (\w+)/.exec(this.output)?.[1];
       const kind = this.steps.find((step) => step.name === name)?.kind ?? "a removal";

@@ -1,6 +1,7 @@
 /** @module Compares a plan with the differences that its apply caused (G3 and G4). */
 import { lstatSync } from "node:fs";
 import { basename } from "node:path";
+import { mayBeCreatedByOther } from "./exceptions.ts";
 import { covers, getKind, listKeptPaths, modifiesHost, type PlannedChange } from "./planned-change.ts";
 import type { Difference, Snapshot } from "./snapshot.ts";
 import { Violation } from "./violation.ts";
@@ -90,6 +91,7 @@ export function checkPlanIsComplete(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
       !statesUncertainty(change) &&
+      !mayBeCreatedByOther(change, changes) &&
       !revertsDrift(change, rewritten) &&
       // The files that a removal keeps may be all that is left of its object.
       !(change.conn3x.effect === "removed" && listKeptPaths(change).length > 0) &&

@@ -1,18 +1,31 @@
 /** @module Recognises the exceptions to G3 that generated stories can reach. `docs/concepts/guarantees.md` states them. */
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../story.ts";
+import { getKind, modifiesHost, type PlannedChange } from "./planned-change.ts";
 import type { Difference } from "./snapshot.ts";
 
-/** The problems that are only a warning if another change could resolve them, with the errors that the apply reports. */
-const warnedFailures: readonly (readonly [warning: RegExp, error: RegExp])[] = [
-  [/^Warning: Package not found/m, /package\s+lists\s+do\s+not\s+contain/],
-  [/^Warning: Failed to read the Git repository/m, /fatal: repository/],
-  [/^Warning: Checkout has local changes/m, /These files were edited on the host/],
+/** The problems that are only a warning because the apply may resolve them, with the errors that it otherwise reports. */
+const warnedFailures = [
+  // Only the apply updates the package lists.
+  { warning: "Package not found", error: /package\s+lists\s+do\s+not\s+contain/, needsOtherChange: false },
+  { warning: "Failed to read the Git repository", error: /fatal: repository/, needsOtherChange: true },
+  {
+    warning: "Checkout has local changes",
+    error: /These files were edited on the host/,
+    needsOtherChange: true,
+  },
 ];
 
-/** Returns whether an apply failed for a reason that the plan had warned about. */
-export const failsAsWarned = (planText: string, applyText: string): boolean =>
-  warnedFailures.some(([warning, error]) => warning.test(planText) && error.test(applyText));
+/** Returns whether a step failed for a reason that its plan had warned about. */
+export function failsAsWarned(plan: readonly PlannedChange[], planText: string, applyText: string): boolean {
+  const step = /^\W*Error: .*\s+with (story \/ \w+)/m.exec(applyText)?.[1];
+  return warnedFailures.some(
+    ({ warning, error, needsOtherChange }) =>
+      new RegExp(`^Warning: ${warning}\\s+with ${step} `, "m").test(planText) &&
+      error.test(applyText) &&
+      (!needsOtherChange || plan.filter(modifiesHost).length > 1),
+  );
+}
 
 /** Returns whether an apply failed because the host assigned a declared ID to an account that the same apply created. */
 export function losesIdToNewAccount(
@@ -28,7 +41,7 @@ export function losesIdToNewAccount(
   );
 }
 
-/** Returns whether a notifying step was edited while another step of its kind managed the same object. */
+/** Returns whether a notifying step was edited while another step managed the same object with other settings. */
 export function mayDeclareChangeOfPeer(before: readonly Step[], after: readonly Step[]): boolean {
   const identify = ({ kind, settings }: Step) => `${kind} ${settings.path ?? settings.name}`;
   // The edits of one file have the same path, but are different objects.
@@ -37,6 +50,20 @@ export function mayDeclareChangeOfPeer(before: readonly Step[], after: readonly 
     const edited = after.find(({ name }) => name === step.name);
     if (!step.notifies || edited === undefined || isDeepStrictEqual(edited.settings, step.settings))
       return false;
-    return isWholeObject(step) && before.some((peer) => peer !== step && identify(peer) === identify(step));
+    return (
+      isWholeObject(step) &&
+      before.some(
+        (peer) =>
+          peer !== step &&
+          identify(peer) === identify(step) &&
+          !isDeepStrictEqual(peer.settings, step.settings),
+      )
+    );
   });
 }
+
+/** Returns whether a new `absent` step shares its plan with a kind whose files are only known on the host. */
+export const mayBeCreatedByOther = (change: PlannedChange, changes: readonly PlannedChange[]): boolean =>
+  getKind(change) === "absent" &&
+  change.conn3x.effect === "new" &&
+  changes.some((other) => ["authorized_key", "sshd"].includes(getKind(other)));
