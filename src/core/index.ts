@@ -52,7 +52,7 @@ export { findKeptParts, type KeptParts, withKeptParts } from "./claims/shared-pa
 export { withDeliveredFiles } from "./objects/unlisted-file-conflicts.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { listEditedDeliveries } from "./later-edits/plan-edits.ts";
-export { rewritesText } from "./later-edits/rewritten-files.ts";
+export { mayInvalidate } from "./plan/invalidated-steps.ts";
 export { findConflicts } from "./objects/conflict-index.ts";
 export { createConflictIndex, type ObjectConflictDetector } from "./objects/conflict-index.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";

@@ -51,8 +51,8 @@ export type ChangeReasonKind =
   | "cannot_update"
   /** The step edits a file that an earlier step no longer delivers. */
   | "no_longer_delivered"
-  /** An earlier step changes the step's file, so the edit has to be repeated. */
-  | "file_rewritten"
+  /** The step is up to date, but an earlier step of the run will change that. */
+  | "invalidated"
   | "last_apply_failed"
   /** The user requested the replacement with `-replace`. */
   | "requested"
@@ -65,8 +65,13 @@ export type ChangeReasonKind =
   /** The user is running `destroy`. */
   | "destroy";
 
+/** The aspect of a step that an earlier step changes. */
+export type InvalidatedAspect = "file" | "owner" | "group" | "home directory" | "path" | "target";
+
 export interface Reason {
   readonly kind: ChangeReasonKind;
+  /** Set for the reason `invalidated`. */
+  readonly aspect?: InvalidatedAspect;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];
   /** True if the resource is missing (reason `gone`) because its host was rebuilt or replaced by another machine. */

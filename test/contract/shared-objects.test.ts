@@ -152,17 +152,18 @@ test.each([
   expect(readFileSync(at("f"), "utf8")).toBe(content);
   expect(plan.changes.map(({ decision }) => decision.reasons[0]?.kind)).toEqual([
     "drift",
-    "file_rewritten",
+    "invalidated",
     undefined,
   ]);
 });
 
 test.each([
-  ["file", 'content = "text"'],
-  ["link", 'target = "text"'],
-])("replaces a directory that it created as a parent with a %s", async (kind, settings) => {
-  await apply(file("a", "parent/f"));
-  await apply(step("b", kind, `path = "${at("parent")}"\n${settings}`));
+  ["file", "parent", 'content = "text"'],
+  ["file", "link/parent", 'content = "text"'],
+  ["link", "parent", 'target = "text"'],
+])("creates a %s at %s after it created that path as a parent", async (kind, path, settings) => {
+  await apply(file("a", `${path}/f`));
+  await apply(step("b", kind, `path = "${at(path)}"\n${settings}`));
   expect(lstatSync(at("parent")).isDirectory()).toBe(false);
 });
 

@@ -163,7 +163,7 @@ function withReasons(outcome: string, reasons: readonly Reason[], names: ChangeR
  * @param describeTriggers formats the explanation when other resources trigger the change. It receives their addresses.
  */
 export function describeReason(
-  { kind, paths = [], dependencies = [], rebuilt, imported, keyRemoved, moduleKeyRemoved }: Reason,
+  { kind, aspect, paths = [], dependencies = [], rebuilt, imported, keyRemoved, moduleKeyRemoved }: Reason,
   describeTriggers: (dependencies: readonly string[]) => string,
 ): string | undefined {
   switch (kind) {
@@ -192,8 +192,8 @@ export function describeReason(
       return "its last apply failed";
     case "no_longer_delivered":
       return "an earlier step no longer delivers its file";
-    case "file_rewritten":
-      return "an earlier step changes its file";
+    case "invalidated":
+      return `an earlier step changes its ${aspect}`;
     case "requested":
       return "-replace was used";
     case "deposed":

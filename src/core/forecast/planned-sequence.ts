@@ -198,8 +198,8 @@ const overridingReasons: ReadonlySet<Reason["kind"]> = new Set([
   "dependency_replaced",
   "dependency_updated",
   "drift",
-  "file_rewritten",
   "gone",
+  "invalidated",
   "last_apply_failed",
   "requested",
 ]);

@@ -16,7 +16,7 @@ import {
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
-import type { Decision } from "../../revision/plan-decision.ts";
+import type { Decision, InvalidatedAspect } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -28,7 +28,6 @@ import { planInheritedDirectories, recordPlannedProvenance } from "../claims/pro
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
-import { isUndoneByRewrite, recordRewrite } from "../later-edits/rewritten-files.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -46,6 +45,7 @@ import {
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { findInvalidatedAspect, recordInvalidations } from "./invalidated-steps.ts";
 import { checkPlan } from "./plan-check.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 import { checkRemoval } from "./removal-check.ts";
@@ -59,8 +59,9 @@ export async function planResource(context: ProviderContext, request: PlanReques
       : await inspectLocalFiles(kind, request.config);
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideChange(context, kind, request, data, local);
-    const decided = isUndoneByRewrite(context, kind, own)
-      ? await decideRepeatedEdit(context, kind, request, data, local)
+    const aspect = findInvalidatedAspect(context, kind, own);
+    const decided = aspect
+      ? asInvalidated(await decideChange(context, kind, { ...request, unsettled: true }, data, local), aspect)
       : own;
     const outcome = withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
@@ -78,7 +79,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
-    recordRewrite(context, kind, planned, checkResult.facts);
+    recordInvalidations(context, kind, [request.prior, planned], checkResult.facts);
     // The current content of a file that an earlier step delivers again does not affect the edit.
     const checked = editsDeliveredFile(context, kind, planned, "pending")
       ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
@@ -254,17 +255,13 @@ function plannedPrivate(
   );
 }
 
-/** Plans an update of a step whose edit an earlier step will undo. */
-async function decideRepeatedEdit(
-  context: ProviderContext,
-  kind: Kind,
-  request: PlanRequest,
-  data: PrivateData,
-  local: LocalFiles,
-): Promise<PlannedValuesAndAction> {
-  const outcome = await decideChange(context, kind, { ...request, unsettled: true }, data, local);
-  const own = outcome.decision.reasons.filter((reason) => reason.kind !== "last_apply_failed");
-  return { ...outcome, decision: { ...outcome.decision, reasons: [{ kind: "file_rewritten" }, ...own] } };
+/** Gives the update of an invalidated step its reason. It is planned like an update that was interrupted. */
+function asInvalidated(outcome: PlannedValuesAndAction, aspect: InvalidatedAspect): PlannedValuesAndAction {
+  const own = outcome.decision.reasons.filter(({ kind }) => kind !== "last_apply_failed");
+  return {
+    ...outcome,
+    decision: { ...outcome.decision, reasons: [{ kind: "invalidated", aspect }, ...own] },
+  };
 }
 
 async function decideChange(

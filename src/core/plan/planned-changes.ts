@@ -33,6 +33,10 @@ export interface PlannedChanges {
   members(host: string, type: string): ListItemRegistry;
   /** Returns the keys of the objects that Conn3x has created on the host. See `src/core/claims/provenance.ts`. */
   created(host: string): Set<string>;
+  /** Returns the keys of the properties of the host that the run alters. See `invalidated-steps.ts`. */
+  altered(host: string): Set<string>;
+  /** Checks whether {@link altered} has been called for any host. */
+  hasAltered(): boolean;
   /** Returns the registry of the directories that Conn3x has created on the host. */
   directories(host: string): DirectoryRegistry;
   /**
@@ -50,7 +54,13 @@ export function createPlannedChanges(): PlannedChanges {
   const registries = new Map<string, ListItemRegistry>();
   const createdKeys = new Map<string, Set<string>>();
   const directories = new Map<string, DirectoryRegistry>();
+  const alteredKeys = new Map<string, Set<string>>();
   return {
+    altered(host) {
+      if (!alteredKeys.has(host)) alteredKeys.set(host, new Set());
+      return alteredKeys.get(host)!;
+    },
+    hasAltered: () => alteredKeys.size > 0,
     directories(host) {
       if (!directories.has(host)) directories.set(host, new DirectoryRegistry());
       return directories.get(host)!;

@@ -2,12 +2,11 @@
  * @module Plans the instances of all resources, in dependency order.
  */
 
-import { rewritesText } from "../../core/index.ts";
+import { mayInvalidate } from "../../core/index.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
@@ -41,8 +40,8 @@ export async function planResources(
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
-    const earlierEdits = [...orphans.listPrerequisites(resource), ...listEarlierRewrites(planning, resource)];
-    const before = [...needed, ...earlierEdits].map((reference) => started.get(reference));
+    const earlier = [...orphans.listPrerequisites(resource), ...listInvalidators(planning, resource)];
+    const before = [...needed, ...earlier].map((reference) => started.get(reference));
     started.set(
       address,
       Promise.all(before).then(() => planResource(planning, resource, orphans, problems)),
@@ -51,13 +50,15 @@ export async function planResources(
   await Promise.all(started.values());
 }
 
-/** Returns the earlier resources whose planned changes can make the provider repeat the stored edits of a resource. */
-function listEarlierRewrites(
+/** Returns the earlier resources whose planned changes can make the provider repeat a stored step. */
+function listInvalidators(
   { loaded, refreshed }: PlannerWorkingState,
   { resource, type, allPredecessors }: LoadedResource,
 ): readonly string[] {
-  if (!refreshed.has(resource.address) || getPathOccupant(type.schema)?.amends !== "content") return [];
-  return allPredecessors.filter((address) => rewritesText(loaded.resources.get(address)!.type.name));
+  if (!refreshed.has(resource.address)) return [];
+  return allPredecessors.filter((address) =>
+    mayInvalidate(loaded.resources.get(address)!.type.name, type.name),
+  );
 }
 
 /**

@@ -35,7 +35,6 @@ import {
   refuseUnreadablePath,
   removeLinkAt,
   reportKept,
-  type Stored,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { describeEntry, type LinkFacts, linkQuery } from "./facts.ts";
@@ -134,7 +133,7 @@ function setLink({
 function getReplaceableType(
   settings: Planned<LinkSettings>,
   { kind }: LinkFacts,
-  prior?: Stored<LinkSettings>,
+  prior?: { readonly kind?: unknown },
 ): "link" | "file" | "directory" | "nothing" {
   if (kind === "link" || kind === "same") return "link";
   const isOwnHardLink = prior !== undefined && (settings.kind === "hard" || prior.kind === "hard");
@@ -152,9 +151,11 @@ const willChange = (planned: Planned<LinkSettings>, facts: LinkFacts): boolean =
 function warnAboutConflictingEntry({
   planned,
   facts,
+  context,
 }: CheckRequest<LinkSettings, LinkFacts | null>): Problems {
-  if (facts === null || !willChange(planned, facts) || getReplaceableType(planned, facts) !== "nothing")
-    return undefined;
+  if (facts === null || !willChange(planned, facts)) return undefined;
+  const prior = context?.prior?.path === planned.path ? context.prior : undefined;
+  if (getReplaceableType(planned, facts, prior) !== "nothing") return undefined;
   return [pathConflictWarning(`${planned.path} is ${describeEntry(facts)}`)];
 }
 
