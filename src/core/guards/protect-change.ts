@@ -18,6 +18,7 @@ import { quickScript } from "../../resources/framework/operation.ts";
 import {
   buildSshdRestart,
   buildSshdRestartUndo,
+  changesLoginKeyLines,
   hasChanged,
   type InspectedChange,
   listSshPorts,
@@ -147,8 +148,8 @@ ${buildSshdRestartUndo(pending.directory)} && exit $c3x_restored`;
 }
 
 /**
- * Checks whether a change can have affected the login. An additional key cannot, and skipping its test avoids connections
- * that would count towards a rate limit such as `ufw limit`.
+ * Checks whether a change can have affected the login. An entry for another key cannot, and skipping its test avoids
+ * connections that would count towards a rate limit such as `ufw limit`.
  */
 function needsNewLogin(change: GuardedChange, inspected: InspectedChange): boolean {
   if (!change.affectsLogin) return false;
@@ -158,6 +159,7 @@ function needsNewLogin(change: GuardedChange, inspected: InspectedChange): boole
   return (
     change.guards.length === 0 ||
     listFindings(change, inspected).length > 0 ||
+    changesLoginKeyLines(inspected) ||
     sections.some((name) => hasChanged(inspected, name))
   );
 }

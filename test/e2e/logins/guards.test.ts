@@ -131,6 +131,24 @@ describeLab("guards on the objects that a login needs", () => {
   test.each(breakingSteps)("reports and rolls back %s %j", expectRollback);
   test.each(moreBreakingSteps)("reports and rolls back %s %j", { tags: ["exhaustive"] }, expectRollback);
 
+  const readLoginKey = () => sh(`cut -d' ' -f1,2 ${keys}`);
+  test.each<readonly [string, string, (key: string) => PlainObject]>([
+    [
+      "overrides the entry of the login's key",
+      "line",
+      (key) => ({ line: `restrict,command="/usr/bin/false" ${key} backup`, insert_before: "^ssh-" }),
+    ],
+  ])("reports and rolls back a step that %s", async (_, kind, settings) =>
+    expectRollback(kind, { path: keys, ...settings(await readLoginKey()) }, lockout),
+  );
+
+  test("accepts a restricted entry below the entry of the login's key", async () => {
+    const settings = { path: keys, line: `command="/usr/bin/false" ${await readLoginKey()}` };
+    expect(await planCodes("line", settings)).toEqual([]);
+    await settled("line", settings);
+    expect(await logIn()).toBe("root");
+  });
+
   test.each<readonly [string, PlainObject]>([
     ["line", { path: keys, line: publicKey(1) }],
     ["file", { path: dropIn, content: "MaxAuthTries 5\n" }],

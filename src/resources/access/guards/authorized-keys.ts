@@ -1,6 +1,11 @@
 /** @module Guards the files that authorise the key which the run logs in with. */
 import { raw, type Sections } from "../../framework/index.ts";
-import { getKeyFingerprint, parseKeyLine, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
+import {
+  getKeyFingerprint,
+  isBlankOrComment,
+  parseKeyLine,
+  type SshPublicKeyLine,
+} from "../shared/openssh/public-key.ts";
 import inspectKeys from "./authorized-keys.sh";
 import type { Guard, GuardFinding, InspectedChange } from "./guard.ts";
 
@@ -45,19 +50,53 @@ function compareKeys({ before, after }: InspectedChange) {
   };
 }
 
+const grant = ({ before, key }: SshPublicKeyLine): string => [...before, key].join(" ");
+
+/**
+ * Checks whether the access that an entry granted remains. sshd uses the first entry that accepts a key, so a new entry
+ * with other options overrides the entries below it.
+ *
+ * @param preceding the entries that were above the entry before the change
+ */
+function isStillGranted(
+  entry: SshPublicKeyLine,
+  preceding: readonly SshPublicKeyLine[],
+  now: readonly SshPublicKeyLine[],
+): boolean {
+  const isEquivalent = (other: SshPublicKeyLine) => [grant(entry), entry.key].includes(grant(other));
+  const first = now.find(
+    (other) =>
+      other.key === entry.key &&
+      (isEquivalent(other) || !preceding.some((one) => grant(one) === grant(other))),
+  );
+  return first !== undefined && isEquivalent(first);
+}
+
+/** Checks whether a change to the key files affects more than comments and the entries of keys that the login does not use. */
+export function changesLoginKeyLines({ before, after, login }: InspectedChange): boolean {
+  if (login === undefined || login.key === null) return false;
+  const old = parseKeyFiles(before).flatMap(({ keys }) => keys.map(({ key }) => key));
+  // If the login's key is unknown or is not in a file, the login may depend on any of the existing entries.
+  const used = new Set(old.some((key) => key === login.key) ? [login.key] : [login.key, ...old]);
+  const isRelevant = (line: string) => {
+    const entry = parseKeyLine(line);
+    return entry === undefined ? !isBlankOrComment(line) : used.has(entry.key);
+  };
+  const select = (sections: Sections) =>
+    sections.all("key-lines").flatMap((text) => text.split("\n").filter(isRelevant));
+  return select(before).join("\n") !== select(after).join("\n");
+}
+
 function findLostKey(change: InspectedChange): readonly GuardFinding[] {
   const { login } = change;
   if (login === undefined || login.key === null) return [];
   const { old, now, unsafe } = compareKeys(change);
-  const grant = ({ before, key }: SshPublicKeyLine): string => [...before, key].join(" ");
-  const granted = new Set(now.map(grant));
   // The key of the login is not in any file if it is a certificate, or if a command provides it.
   const isListed = old.some(({ key }) => key === login.key);
   const lost = old.find(
-    (entry) =>
+    (entry, i) =>
       (isListed ? entry.key === login.key : login.key === undefined || /cert-authority/.test(grant(entry))) &&
-      !granted.has(grant(entry)) &&
-      !granted.has(entry.key),
+      !isStillGranted(entry, old.slice(0, i), now),
   );
   if (lost === undefined) return [];
   const effect =

@@ -22,6 +22,7 @@ export const allGuards: readonly Guard[] = [
   ...startupGuards,
 ];
 
+export { changesLoginKeyLines } from "./authorized-keys.ts";
 export {
   type Guard,
   type GuardedPaths,
