@@ -54,8 +54,7 @@ export async function checkGuardedPlan(
   { decision, planned }: PlannedValuesAndAction,
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
-  if (kind.role === "action" || decision.action === "none" || hasOwnPrediction(kind) || hasErrors(reported))
-    return [];
+  if (kind.role === "action" || decision.action === "none" || hasErrors(reported)) return [];
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
   const isQuiet =
@@ -108,6 +107,7 @@ async function checkProposal(
   ssh: Value | undefined,
   proposal: ProposalInRun,
 ): Promise<GuardPlanResult> {
+  if (hasOwnPrediction(kind, proposal.object)) return nothingToReport;
   const session = findSession(context, ssh);
   if (session === undefined || context.failedSessions.has(session)) return nothingToReport;
   try {

@@ -53,7 +53,7 @@ export async function findGuardedChange(
   candidates: readonly Guard[] = allGuards,
 ): Promise<GuardedChange | undefined> {
   const { context, session, kind } = step;
-  if (hasOwnPrediction(kind)) return undefined;
+  if (hasOwnPrediction(kind, object)) return undefined;
   const declared = listStepPaths(step, object, operations);
   const getLogin = () => getRunContext(context, session).login;
   if (!declared.some((path) => mayBeGuarded(path, getLogin()) && !(isMount(kind) && path === "/etc/fstab")))

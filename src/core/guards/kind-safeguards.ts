@@ -13,16 +13,19 @@ const isOneOf =
 
 /**
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
- * new login.
+ * new login. `authorized_key` predicts by user name, which does not identify the users of a file that `path` selects.
  */
-export const hasOwnPrediction = isOneOf("sshd sudoers authorized_key user group firewall_rule swap command");
+export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObject): boolean =>
+  isOneOf("authorized_key")(kind)
+    ? typeof object.path !== "string"
+    : isOneOf("sshd sudoers user group firewall_rule swap command")(kind);
 
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");
 
 /** Checks whether the kind's scripts only change files. Other scripts may use the network or run the user's commands. */
 export const changesOnlyFiles = isOneOf(
-  "file line block replace ini json_value yaml_value toml_value fragments tree directory link absent permissions acl limits",
+  "file line block replace ini json_value yaml_value toml_value fragments tree directory link absent permissions acl limits authorized_key",
 );
 
 /** Checks whether the kind writes a unit file, and runs scripts only to reload systemd and to control the unit. */

@@ -40,7 +40,7 @@ export async function rehearseChange(
     guarded.includes(one) || (guarded.length === 0 && uploads.length < 20);
   const steps: Script[] = [];
   for (const one of operations) {
-    if (one.do === "script" && skipsScripts) continue;
+    if (one.do === "renew_logins" || (one.do === "script" && skipsScripts)) continue;
     const step =
       one.do === "put"
         ? await buildWrite(one, isGuarded(one))

@@ -138,6 +138,16 @@ describeLab("guards on the objects that a login needs", () => {
       "line",
       (key) => ({ line: `restrict,command="/usr/bin/false" ${key} backup`, insert_before: "^ssh-" }),
     ],
+    [
+      "removes the login's key in the name of another user",
+      "authorized_key",
+      (key) => ({ user: "plain", key, state: "absent" }),
+    ],
+    [
+      "restricts the login's key in the name of another user",
+      "authorized_key",
+      (key) => ({ user: "plain", key, options: 'command="false"', replace_existing_options: true }),
+    ],
   ])("reports and rolls back a step that %s", async (_, kind, settings) =>
     expectRollback(kind, { path: keys, ...settings(await readLoginKey()) }, lockout),
   );
@@ -151,6 +161,7 @@ describeLab("guards on the objects that a login needs", () => {
 
   test.each<readonly [string, PlainObject]>([
     ["line", { path: keys, line: publicKey(1) }],
+    ["authorized_key", { user: "deploy", path: keys, key: publicKey(1) }],
     ["file", { path: dropIn, content: "MaxAuthTries 5\n" }],
     ["file", { path: "/etc/sudoers.d/other", content: "plain ALL=(ALL) ALL\n", mode: "0440" }],
     ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 nofail 0 2" }],

@@ -134,7 +134,7 @@ export const authorizedKeyKind = defineStep({
       return { user, key: key.join("/") };
     },
   },
-  display: { title: ({ settings }) => `for ${settings.user}` },
+  display: { title: ({ settings }) => `for ${settings.user}${settings.path ? ` in ${settings.path}` : ""}` },
 });
 
 const hashKeys = (keys: readonly SshPublicKeyLine[]): string =>
