@@ -63,6 +63,11 @@ const moreBreakingSteps: readonly Row[] = [
     lockout,
   ],
   ["line", { path: "/home/deploy/.bashrc", line: "exit", insert_before: "BOF", create: true }, lockout],
+  [
+    "line",
+    { path: "/home/deploy/.bashrc", line: "export PATH=/opt/app/bin", insert_before: "BOF", create: true },
+    lockout,
+  ],
   ["permissions", { path: "/usr/sbin/sshd", mode: "0644" }, lockout],
   ["permissions", { path: "/home", mode: "0700" }, lockout],
   ["directory", { path: "/run/sshd", owner: "sshd" }, rejected],
@@ -174,6 +179,15 @@ describeLab("guards on the objects that a login needs", () => {
     expect((await driver(kind).apply(stored, undefined)).diagnostics).toEqual([]);
     expect(await logIn()).toBe("root");
     expect(await sh("ls -d /run/conn3x-trial 2>/dev/null; true")).toBe("");
+  });
+
+  test("rolls back a startup file that breaks only a real login", async () => {
+    const before = await snapshot();
+    const line = '[ -z "$SSH_CONNECTION" ] || exit';
+    const settings = { path: "/home/deploy/.bashrc", line, insert_before: "BOF", create: true };
+    expect(problem(await apply("line", settings))).toContain("The change was rolled back.");
+    expect(await snapshot()).toBe(before);
+    expect(await logIn()).toBe("root");
   });
 
   test("rolls back the removal of the step that holds the login's only key", async () => {

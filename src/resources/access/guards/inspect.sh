@@ -65,6 +65,14 @@ c3x_print_settings() {
   for c3x_file do [ ! -f "$c3x_file" ] || grep -Ev '^[[:space:]]*(#|$)' "$c3x_file" 2>/dev/null; done
 }
 
+# c3x_print_checksums SECTION FILE...
+# Prints the checksums of the files that the login user can read. A change to any section makes the apply test a new login.
+c3x_print_checksums() {
+  c3x_section "$1"
+  shift
+  for c3x_file do [ ! -f "$c3x_file" ] || c3x_as_login cksum "$c3x_file" 2>/dev/null </dev/null; done
+}
+
 # c3x_list_includes KEYWORD BASE DEPTH FILE...
 # Prints the files and directories that the files include, following nested includes DEPTH times. KEYWORD is an extended
 # regular expression for the directive in lower case. Relative names are resolved against the directory BASE.

@@ -7,6 +7,10 @@ const problems = new Map([
   ["missing", "that user does not exist"],
   ["shell", "the shell of that user is missing or does not allow logins"],
   ["startup", "the shell of that user exits before it runs a command, for example because of a startup file"],
+  [
+    "path",
+    "the shell of that user cannot find standard programs, for example because a startup file replaces PATH",
+  ],
   ["nologin", "a nologin file blocks the logins of all users except root"],
 ]);
 
