@@ -19,7 +19,7 @@ const fixedPaths = allGuards.flatMap(({ paths }) => paths);
 
 /** Checks, without a query, whether a path can belong to a guarded object or contain one. */
 export const mayBeGuarded = (path: string, login: RunLogin | undefined): boolean =>
-  /ssh|sudo|keys\b|fstab|\.bashrc|\.zshenv/i.test(path) ||
+  /ssh|sudo|keys\b|fstab|\.bashrc|\.zshenv|\.pam_environment/i.test(path) ||
   fixedPaths.some((fixed) => isWithin(fixed, path) || isWithin(path, fixed)) ||
   (login !== undefined &&
     (posix.basename(path) === login.user || isWithin(conventionalHome(login.user), path)));

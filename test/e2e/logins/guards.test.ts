@@ -75,6 +75,8 @@ const moreBreakingSteps: readonly Row[] = [
   ["absent", { path: "/run/sshd", recurse: true }, rejected],
   ["user", { name: "sshd", state: "absent" }, lockout],
   ["line", { path: "/etc/environment", line: "PATH=/opt/app/bin:$PATH", create: true }, unverified],
+  ["line", { path: "/etc/security/pam_env.conf", line: "PATH DEFAULT=/opt/app/bin" }, unverified],
+  ["file", { path: "/home/deploy/.pam_environment", content: "PATH DEFAULT=/opt/app/bin\n" }, unverified],
   [
     "file",
     { path: "/etc/systemd/system/service.d/a.conf", content: "[Service]\nPrivateNetwork=yes\n" },
@@ -172,6 +174,7 @@ describeLab("guards on the objects that a login needs", () => {
     ["line", { path: "/etc/fstab", line: "/dev/missing /data ext4 nofail 0 2" }],
     ["directory", { path: "/home/deploy", mode: "0700" }],
     ["line", { path: "/home/deploy/.bashrc", line: "alias l=ls" }],
+    ["line", { path: "/etc/security/pam_env.conf", line: "PATH DEFAULT=/opt/app/bin:/usr/bin:/usr/sbin" }],
     ["line", { path: "/etc/pam.d/su", line: "auth required pam_wheel.so" }],
   ])("applies and removes %s %j without a warning", async (kind, settings) => {
     expect(await planCodes(kind, settings)).toEqual([]);

@@ -1,5 +1,5 @@
 /** @module Guards the PAM and TCP wrapper settings that decide whether a login or privilege escalation is allowed. */
-import { script } from "../../framework/index.ts";
+import { raw, script } from "../../framework/index.ts";
 import { type Guard, hasChanged, listChangedLines } from "./guard.ts";
 
 /** The PAM services of sshd and sudo, and the files that Debian, Red Hat and SUSE include in them. */
@@ -11,11 +11,17 @@ const pamFiles =
 const otherPamFiles = ["/etc/pam.d/su", "/etc/pam.d/doas"];
 /** pam_env(8) reads this file without expanding variables, so `PATH=/opt/bin:$PATH` hides sudo and the shell's tools. */
 const environmentFile = "/etc/environment";
+/** pam_env(8) also reads this file and `~/.pam_environment`. Both accept the form `PATH DEFAULT=/opt/bin`. */
+const pamEnvFile = "/etc/security/pam_env.conf";
+const pathPattern = "^[[:space:]]*(export )?PATH[=[:space:]]";
 const accessFiles = ["/etc/hosts.allow", "/etc/hosts.deny", "/etc/security/access.conf"];
 
 /** Matches a limit (limits.conf(5)) that forbids sudo or logins, or that is too low to start a shell. */
 const blockingLimit =
   /\s(?:nonewprivs\s+1|max(?:sys)?logins\s+[01]|(?:nproc|nofile)\s+\d{1,2}|(?:as|data)\s+\d{1,5})\b/;
+
+const omitsUsrBin = (pathLine: string): boolean =>
+  pathLine.trim() !== "" && !/[="':]\/usr\/bin\/?(?:[:"'\s]|$)/.test(pathLine);
 
 /** The guard of the login policy. Only a real login can evaluate it, so the plan reports every relevant change. */
 export const loginPolicyGuard: Guard = {
@@ -25,17 +31,23 @@ export const loginPolicyGuard: Guard = {
     ...otherPamFiles,
     ...accessFiles,
     environmentFile,
+    pamEnvFile,
     "/etc/security/limits.conf",
     "/etc/security/limits.d",
   ],
+  discover: raw(`[ -z "$c3x_home" ] || printf '%s\\n' "$c3x_home/.pam_environment" | c3x_guard`),
   protects: "login",
   inspect: script`c3x_print_settings pam ${pamFiles}
 c3x_print_settings other-pam ${otherPamFiles}
-c3x_section login-path; grep -E '^[[:space:]]*(export )?PATH=' ${environmentFile} 2>/dev/null
+c3x_print_checksums environment-files ${pamEnvFile} ${environmentFile} "$c3x_home/.pam_environment"
+for c3x_file in ${pamEnvFile} ${environmentFile} "$c3x_home/.pam_environment"; do
+  c3x_section login-path
+  [ ! -f "$c3x_file" ] || c3x_as_login grep -E ${pathPattern} "$c3x_file" 2>/dev/null </dev/null | tail -n 1
+done
 c3x_print_settings access ${accessFiles}
 c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.conf`,
   compare(change) {
-    const { after, login } = change;
+    const { before, after, login } = change;
     if (login === undefined) return [];
     const domains = ["*", login.user, ...(after.get("groups") ?? "").split(" ").map((group) => `@${group}`)];
     const blocksLogin = (line: string) =>
@@ -46,9 +58,9 @@ c3x_print_settings limits /etc/security/limits.conf /etc/security/limits.d/*.con
       "the PAM configuration of sshd or sudo": hasChanged(change, "pam"),
       "the PAM configuration of su or doas":
         login.user !== "root" && login.sudo === undefined && hasChanged(change, "other-pam"),
-      "PATH to a value without /usr/bin":
-        hasChanged(change, "login-path") &&
-        !/[="':]\/usr\/bin\/?(?:[:"']|$)/.test(after.lines("login-path").at(-1) ?? "=/usr/bin"),
+      "PATH to a value without /usr/bin": after
+        .all("login-path")
+        .some((line, i) => line !== before.all("login-path")[i] && omitsUsrBin(line)),
       "the list of clients that may log in": hasChanged(change, "access"),
       [`a resource limit of ${login.user}`]: listChangedLines(change, "limits").some(blocksLogin),
     };
