@@ -109,13 +109,17 @@ export const rollBackChange = (change: PendingChange): Script => script`${undoFu
 c3x_undo ${tokenPath(change)}`;
 
 /**
- * Prints the directories of the changes that are in progress. Any user can create a directory in `/tmp`, and a rollback
- * runs a script from it, so it must be private to the current user. An old directory has outlived its timer, for example
- * through a reboot, and its copies are out of date.
+ * Returns a script that runs `body` for each change in progress, with its directory in `$c3x_change`. Any user can create
+ * a directory in `/tmp`, and a rollback runs a script from it, so it must be private to the current user. An old directory
+ * has outlived its timer, for example through a reboot, and its copies are out of date.
  */
-const listChanges = script`[ ! -d ${rollbackDirectory} ] || echo ${rollbackDirectory}
-for c3x_found in ${userRollbackPrefix}*; do
-  [ ! -d "$c3x_found" ] || find "$c3x_found" -prune -type d -user "$(id -u)" -perm 700 -mmin -30 2>/dev/null
+const forEachChange = (
+  body: Script,
+): Script => script`for c3x_change in ${rollbackDirectory} ${userRollbackPrefix}*; do
+  [ -d "$c3x_change" ] || continue
+  [ "$c3x_change" = ${rollbackDirectory} ] ||
+    [ -n "$(find "$c3x_change" -prune -type d -user "$(id -u)" -perm 700 -mmin -30 2>/dev/null)" ] || continue
+  ${body}
 done`;
 
 /**
@@ -123,9 +127,7 @@ done`;
  * for a completed change.
  */
 export const rollBackAbandonedChange: Script = script`${undoFunction}
-for c3x_change in $(${listChanges}); do
-  for c3x_token in "$c3x_change"/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done
-done`;
+${forEachChange(script`for c3x_token in "$c3x_change"/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`)}`;
 
 /** A shell condition that succeeds from the start of a change until it is confirmed or completely rolled back. */
-export const isChangeUnconfirmed: Script = script`[ -n "$(${listChanges})" ]`;
+export const isChangeUnconfirmed: Script = script`[ -n "$(${forEachChange(script`echo y`)})" ]`;

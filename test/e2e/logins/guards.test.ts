@@ -298,12 +298,17 @@ describeLab("guards on the objects that a login needs", () => {
     ["its own change", true, "true"],
     ["the change of another user", false, "chown -R plain . && chmod -R a+rwx ."],
     ["a change that other users can modify", false, "chmod 777 ."],
+    [
+      "a foreign change that is named like the first word of its own",
+      false,
+      `chown -R plain . && chmod -R a+rwx . && install -d -m 700 -o deploy "$PWD x"`,
+    ],
     ["a change from before a reboot", false, "touch -d yesterday ."],
   ])("a login without become finds %s: %s", async (_, isRolledBack, alter) => {
     const directory = `${userRollbackPrefix}2`;
     await prepare(
       `mkdir -m 700 ${directory} ${directory}/pending-2 && cd ${directory} && echo 'touch /tmp/undone' >undo && chown -R deploy . && ${alter}`,
-      `rm -rf ${directory} /tmp/undone`,
+      `rm -rf ${directory} "${directory} x" /tmp/undone`,
     );
     await sh(script`runuser -u deploy -- sh -c ${rollBackAbandonedChange.text}`.text);
     expect(await sh("ls /tmp/undone 2>/dev/null; true")).toBe(isRolledBack ? "/tmp/undone" : "");
