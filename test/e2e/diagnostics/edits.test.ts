@@ -29,7 +29,7 @@ describeLab("diagnostic codes of file edits", () => {
   triggers("line", "line-replaced", {
     setUp: "echo k=1 >/srv/replaced",
     settings: 'path = "/srv/replaced"; regexp = "^k="; line = "k=2"',
-    detail: '"k=1"',
+    detail: "1 line will be replaced in /srv/replaced.",
   });
 
   triggers("line", "regexp-does-not-match-line", {
@@ -115,7 +115,7 @@ describeLab("diagnostic codes of file edits", () => {
   triggers("replace", "line-replaced", {
     setUp: "echo k=1 >/srv/substituted",
     settings: 'path = "/srv/substituted"; regexp = "1"; replacement = "2"',
-    detail: '"k=1"',
+    detail: "1 line will be replaced in /srv/substituted.",
   });
   triggers("replace", "no-match-to-replace", {
     setUp: "echo a >/srv/unmatched",

@@ -70,13 +70,16 @@ step "other" {\n replace {\n path = "/srv/again/url.conf"\n regexp = "http:"\n r
     expect(text).not.toContain("hunter22");
   });
 
-  test("does not save the lines of a file with write-only content in a plan file", async () => {
+  test("does not print or save the lines of a file with write-only content", async () => {
     await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 640 /srv/url.conf");
     const { run, directory } = createCircuitFixture(
       lab,
       `step "secret" {\n file {\n path = "/srv/url.conf"\n mode = "0640"\n secret_content = "url=http://hunter22@db\\n"\n }\n}
 step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}\n`,
     );
+    const text = await run("plan -step=other");
+    expect(text).toContain("1 line will be replaced");
+    expect(text).not.toContain("hunter22");
     await run("plan -out=saved");
     expect(gunzipSync(readFileSync(join(directory, "saved"))).toString()).not.toContain("hunter22");
   });

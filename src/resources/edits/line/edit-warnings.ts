@@ -7,7 +7,6 @@ import {
   at,
   checkInPlaceWrite,
   type Diagnostic,
-  isPrivateFile,
   type PathFacts,
   type Planned,
   unmatchedAnchorWarning,
@@ -39,7 +38,7 @@ export function checkEdit(
       ? []
       : [
           {
-            ...warnAboutRemovedLines(planned, removedLines, file),
+            ...warnAboutRemovedLines(planned, removedLines.length),
             attribute: at(planned.line === null ? "regexp" : "line"),
           },
         ]),
@@ -47,33 +46,18 @@ export function checkEdit(
   ];
 }
 
-const maxLinesShown = 10;
-/** The maximum number of characters of a line that a warning shows. */
-const maxLineLengthShown = 200;
-
 /**
- * Returns a plan warning that lists the lines that will be replaced or removed. Their text is omitted if only the
- * file's owner can read it, because it may be secret.
+ * Returns a plan warning with the number of lines that will be replaced or removed. It never quotes the lines, because
+ * they can contain the secret of another step. The diff shows them unless it is hidden.
  */
 export function warnAboutRemovedLines(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
-  removedLines: readonly string[],
-  file: Pick<PathFacts, "mode" | "enclosed">,
+  count: number,
 ): Diagnostic {
-  const subject = removedLines.length === 1 ? "1 line" : `${removedLines.length} lines`;
-  const sentence = `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
-  const shown = removedLines
-    .slice(0, maxLinesShown)
-    .map((text) => `  ${JSON.stringify(text.slice(0, maxLineLengthShown))}`);
-  const more =
-    removedLines.length > maxLinesShown ? [`  (and ${removedLines.length - maxLinesShown} more)`] : [];
-  const found = warningDiagnostic(
+  const subject = count === 1 ? "1 line" : `${count} lines`;
+  return warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",
-    isPrivateFile(file) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
-    // If the `line` setting is sensitive, the old lines are probably secret too. Attaching the warning to that setting
-    // keeps them out of the output.
-    { attribute: at(state === "absent" ? "path" : "line") },
+    `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}.`,
   );
-  return { ...found, withoutValues: `${sentence}.` };
 }

@@ -89,28 +89,23 @@ describe("plan warnings", () => {
     );
   };
 
-  test("lists the lines that will be removed or replaced", () => {
+  test("counts the lines that will be removed or replaced", () => {
     expect(planDiagnostics({ regexp: "^a", state: "absent" }, "a1\nb\na 2\n")).toEqual([
-      [
-        "warning",
-        "Lines will be removed",
-        'On the host, 2 lines will be removed from /etc/conf:\n  "a1"\n  "a 2"',
-      ],
+      ["warning", "Lines will be removed", "On the host, 2 lines will be removed from /etc/conf."],
     ]);
     expect(planDiagnostics({ regexp: "^a", line: "a=2" }, "a=1\nb\n")).toEqual([
-      ["warning", "Line will be replaced", 'On the host, 1 line will be replaced in /etc/conf:\n  "a=1"'],
+      ["warning", "Line will be replaced", "On the host, 1 line will be replaced in /etc/conf."],
     ]);
     expect(planDiagnostics({ regexp: "^a", line: "a=1" }, "a=1\nb\n")).toEqual([]);
     expect(planDiagnostics({ line: "c" }, "a\n")).toEqual([]);
   });
 
-  test("hides the lines of a private file and truncates a long list", () => {
+  test("does not quote the lines, whatever the mode of the file", () => {
     expect(planDiagnostics({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
       ["warning", "Lines will be removed", "On the host, 1 line will be removed from /etc/conf."],
     ]);
     const [[, , detail = ""] = []] = planDiagnostics({ regexp: "^a", state: "absent" }, "a\n".repeat(30));
-    expect(detail.split("\n")).toHaveLength(12);
-    expect(detail).toContain("(and 20 more)");
+    expect(detail).toBe("On the host, 30 lines will be removed from /etc/conf.");
   });
 
   test.each(["insert_before", "insert_after"])("warns if %s matches no line", (name) => {

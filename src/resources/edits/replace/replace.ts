@@ -151,11 +151,12 @@ function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>):
   if (matches === 0) return mayAlreadyBeReplaced(old, edit.replacement) ? [] : [noMatchWarning(planned.path)];
   const remainingLines = new Set(text.split(/\r?\n/));
   const replacedLines = old.split(/\r?\n/).filter((line) => !remainingLines.has(line));
-  // If `replacement` is sensitive, the old text is probably secret too. Attaching the warning to that setting keeps the
-  // old text out of the output.
   return replacedLines.length === 0
     ? problems
-    : [...problems, { ...warnAboutRemovedLines(planned, replacedLines, file), attribute: at("replacement") }];
+    : [
+        ...problems,
+        { ...warnAboutRemovedLines(planned, replacedLines.length), attribute: at("replacement") },
+      ];
 }
 
 /**
