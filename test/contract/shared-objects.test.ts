@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { reasonData } from "../../src/engine/json/action-names.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
@@ -176,4 +176,42 @@ test("plans no work and no handler if two steps exchange their lines", async () 
   expect(plan.changes.map(({ decision }) => decision.isIdle)).toEqual([true, true, true]);
   expect(readFileSync(at("f"), "utf8")).toBe("one\ntwo\n");
   expect(readFileSync(at("log"), "utf8")).toBe("ran\n");
+});
+
+const edit = (kind: string, settings: string) => step("a", kind, `path = "${at("f")}"\n${settings}`);
+const readEdited = () => readFileSync(at("f"), "utf8");
+
+describe.each([
+  ["line", 'line = "k=1"', "", "k=1\n"],
+  ["block", 'name = "b"', 'content = "k=1"', "# BEGIN conn3x b\nk=1\n# END conn3x b\n"],
+  ["ini", 'section = "s"\nkey = "k"', 'value = "1"', "[s]\nk = 1\n"],
+])("an update of a %s step", (kind, location, value, entry) => {
+  const absent = () => edit(kind, `${location}\nstate = "absent"`);
+  const present = (more = "") => edit(kind, `${location}\n${value}\n${more}`);
+
+  test("owns the entry that it creates after the step was absent", async () => {
+    writeFileSync(at("f"), "# other\n");
+    await apply(absent());
+    await apply(present());
+    expect(readEdited()).toMatch(/k ?= ?1/);
+    await apply("");
+    expect(readEdited()).toBe("# other\n");
+  });
+
+  test("owns the file that it creates after the step was absent", async () => {
+    await apply(absent());
+    await apply(present("create = true"));
+    await apply("");
+    expect(existsSync(at("f"))).toBe(false);
+  });
+
+  test("adopts an entry that was added manually while the step was absent", async () => {
+    writeFileSync(at("f"), "");
+    await apply(present());
+    await apply(absent());
+    writeFileSync(at("f"), entry);
+    await apply(present());
+    await apply("");
+    expect(readEdited()).toBe(entry);
+  });
 });

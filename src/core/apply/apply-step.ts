@@ -269,18 +269,17 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   // An update that leaves its object to another step moves on to an object with its own origin. If it was interrupted,
   // however, it may have created that object itself.
   const leavesObject = request.shared?.isWhole === true && planned.unsettled !== true;
-  if (!recreate && !isCreate(request) && !leavesObject)
-    return kind.container === undefined
-      ? data
-      : updateProvenance(
-          work,
-          [
-            plainObject(lastApplied(request.prior, decodePrivate(kind.schema, request.plannedPrivate))),
-            desired,
-          ],
-          found,
-          data,
-        );
+  if (!recreate && !isCreate(request) && !leavesObject) {
+    const prior = plainObject(lastApplied(request.prior, decodePrivate(kind.schema, request.plannedPrivate)));
+    const updated = updateProvenance(work, [prior, desired], found, data);
+    return startsNewObject(work, prior, found)
+      ? inheritProvenance(work, desired, found, {
+          ...updated,
+          holderMade: updated.holderMade === true || kind.createsContainer?.(found) === true,
+          existedBefore: countsAsExisting(kind, found, desired),
+        })
+      : updated;
+  }
   const { inheritedPrivate } = request;
   const { begun = false } = decodePlanned(request.plannedPrivate);
   const isCreatedByConn3x =
@@ -290,6 +289,24 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
   const own = { ...data, holderMade, existedBefore };
   return recreate ? own : inheritProvenance(work, desired, found, own);
+}
+
+/**
+ * Checks whether the recorded origin does not describe the object of an update. That is the case if the step had
+ * `state = "absent"`, or if its entry in a file has disappeared since the refresh.
+ *
+ * @param prior the settings of the last apply
+ */
+function startsNewObject(
+  { kind, desired }: StepApplyContext,
+  prior: PlainObject,
+  found: ReadResult<unknown>,
+): boolean {
+  if (desired.on_remove === undefined || desired.state === "absent") return false;
+  if (prior.state === "absent") return true;
+  // Other kinds may read different facts with the new settings, so an adopted object could appear to be missing.
+  if (kind.fileEdit === undefined) return false;
+  return !countsAsExisting(kind, found, desired) && !countsAsExisting(kind, found, prior);
 }
 
 /** Adds the directories that the step's operations have created to its private data. */

@@ -55,3 +55,21 @@ describeLab("two steps of different kinds that declare one object", () => {
     });
   });
 });
+
+describeLab("a step that changes from absent to present", () => {
+  const lab = labHosts(1);
+
+  test.for([
+    ["sudoers", 'name = "z"', 'users = ["plain"]; commands = ["/usr/bin/id"]', "test -e /etc/sudoers.d/z"],
+    ["hosts_entry", 'name = "z.test"', 'addresses = ["192.0.2.1"]', "grep -q z.test /etc/hosts"],
+    ["authorized_key", `user = "plain"; key = "${key}"`, "", "grep -qs ' one$' ~plain/.ssh/authorized_keys"],
+  ] as const)("removes the object that %s has created", async ([kind, identity, settings, check]) => {
+    const { run } = createStepRunner(lab);
+    const exists = async () => (await lab.hosts[0]!.must(`if ${check}; then echo yes; fi`)) !== "";
+    await run({ a: [kind, `${identity}; state = "absent"`] }, "apply -auto-approve");
+    await run({ a: [kind, `${identity}; ${settings}`] }, "apply -auto-approve");
+    expect(await exists()).toBe(true);
+    await run({}, "apply -auto-approve");
+    expect(await exists()).toBe(false);
+  });
+});
