@@ -215,3 +215,31 @@ describe.each([
     expect(readEdited()).toBe(entry);
   });
 });
+
+const assignment = (name: string) => `regexp = "^${name}="\nline = "${name}=1"`;
+
+test.each([
+  ["a created line to a new one", "", assignment("x"), assignment("y"), "y=1\n", ""],
+  ["an adopted line to a new one", "x=0\n", assignment("x"), assignment("y"), "x=1\ny=1\n", "x=1\n"],
+  ["a created line to an existing one", "y=0\n", assignment("x"), assignment("y"), "y=1\n", "y=1\n"],
+  ["a created line to an absent one", "y=0\n", assignment("x"), 'regexp = "^y="\nstate = "absent"', "", ""],
+  ["a created line to a wider pattern", "", assignment("x"), 'regexp = "^x"\nline = "x=2"', "x=2\n", ""],
+  [
+    "an adopted line to a wider pattern",
+    "x=0\n",
+    assignment("x"),
+    'regexp = "^x"\nline = "x=2"',
+    "x=2\n",
+    "x=2\n",
+  ],
+  ["a created text to a new one", "", 'line = "x"', 'line = "y"', "y\n", ""],
+  ["a created text to an existing one", "y\n", 'line = "x"', 'line = "y"', "y\n", "y\n"],
+  ["an adopted text to a new one", "x\n", 'line = "x"', 'line = "y"', "y\n", "y\n"],
+])("removes only its own lines after a change from %s", async (_, initial, first, second, changed, left) => {
+  writeFileSync(at("f"), initial);
+  await apply(edit("line", first));
+  await apply(edit("line", second));
+  expect(readEdited()).toBe(changed);
+  await apply("");
+  expect(readEdited()).toBe(left);
+});

@@ -293,7 +293,7 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
 
 /**
  * Checks whether the recorded origin does not describe the object of an update. That is the case if the step had
- * `state = "absent"`, or if its entry in a file has disappeared since the refresh.
+ * `state = "absent"`, if its entry in a file has disappeared since the refresh, or if it moves to an existing entry.
  *
  * @param prior the settings of the last apply
  */
@@ -306,7 +306,13 @@ function startsNewObject(
   if (prior.state === "absent") return true;
   // Other kinds may read different facts with the new settings, so an adopted object could appear to be missing.
   if (kind.fileEdit === undefined) return false;
-  return !countsAsExisting(kind, found, desired) && !countsAsExisting(kind, found, prior);
+  if (!countsAsExisting(kind, found, desired)) return !countsAsExisting(kind, found, prior);
+  // If the only work is to remove the previous entry, the desired entry is a different one.
+  return (
+    kind.id.of(prior) !== kind.id.of(desired) &&
+    kind.operate(desired, found).length === 0 &&
+    kind.operate(desired, found, prior).length > 0
+  );
 }
 
 /** Adds the directories that the step's operations have created to its private data. */

@@ -11,6 +11,7 @@ import {
   at,
   type CheckRequest,
   checkWrite,
+  compileRegexp,
   createsFile,
   type DeleteRequest,
   type Diagnostic,
@@ -21,6 +22,7 @@ import {
   errorDiagnostic,
   importByRegexp,
   type JsonObject,
+  type ModifyRequest,
   type Operation,
   type PartialValues,
   type Planned,
@@ -79,7 +81,11 @@ export const lineKind = defineStep({
         : refuseUnreadableFile(request.settings.path, request),
     upgrade: { version: 1, convert: ({ stored }) => hashStoredId(stored) },
   },
-  plan: { check: checkPlan, editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }) },
+  plan: {
+    modify: replaceIfLineIsAbandoned,
+    check: checkPlan,
+    editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }),
+  },
   apply: ({ desired, facts, prior }) => writeLine(desired, facts, prior),
   delete: deleteLine,
   import: importByRegexp,
@@ -121,6 +127,19 @@ function readValues({
   if (settings.state === "absent") return hasUnwantedLine(content, settings) ? { state: "present" } : {};
   const found = findLine(content, settings);
   return found.state === "other" ? { line: found.text } : {};
+}
+
+/**
+ * Forces replacement if a new `regexp` no longer finds the line of the last apply. An update would leave that line in
+ * the file and attribute its origin to the new line.
+ */
+function replaceIfLineIsAbandoned({ diff }: ModifyRequest<LineSettings>): void {
+  const [previous, regexp] = [diff.lastApplied("line"), diff.get("regexp")];
+  if (previous === null || diff.lastApplied("state") === "absent") return;
+  if (regexp === null || !diff.hasChange("regexp") || diff.get("line") === previous) return;
+  // With `backrefs`, `line` is a template that does not appear in the file.
+  if (diff.lastApplied("backrefs") === true && diff.get("backrefs") === true) return;
+  if (typeof regexp !== "string" || !compileRegexp(regexp).test(previous)) diff.forceReplace("regexp");
 }
 
 const describeMissingFile = (path: string) => ({
