@@ -22,3 +22,8 @@ test.each([
   const lines = settingLines(name, stringValue("a\nb\n"), stringValue(after), true, type);
   expect(lines.map(({ text }) => text).filter((text) => text.startsWith("\\"))).toEqual(markers);
 });
+
+test.each(["a\nb", "a\nb\n", "b\na\n"])("shows only the added line if a value changes to %j", (after) => {
+  const lines = settingLines("key", stringValue("a"), stringValue(after), true, "conn3x_authorized_key");
+  expect(lines.filter(({ mark }) => mark === "+" || mark === "-")).toMatchObject([{ mark: "+", text: "b" }]);
+});

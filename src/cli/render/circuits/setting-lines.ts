@@ -35,8 +35,12 @@ export function settingLines(
     return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
   const [oldText, newText] = [asString(before), asString(after)];
   if (isMultiLineText(oldText) || isMultiLineText(newText) || isContentPlaceholder(before)) {
-    const lines = renderTextChange(oldText, newText, after);
     const isWholeFile = name === "content" && type !== "conn3x_block";
+    const lines = renderTextChange(
+      isWholeFile ? oldText : alignFinalNewline(oldText, newText),
+      newText,
+      after,
+    );
     const diff = isWholeFile ? lines : withoutEndOfFileMarker(lines, oldText, newText);
     const label = isOnlyChange && name === "content" ? [] : [line(0, "~", name)];
     return [...label, ...diff.map((each) => ({ ...each, depth: each.depth + label.length }))];
@@ -66,6 +70,19 @@ export function settingLines(
     compactDiffStyle,
   ).filter((each) => !isHiddenLine(each));
 }
+
+/**
+ * Gives the old value a final newline if lines are appended to it, so that its unchanged last line is not shown as removed
+ * and added.
+ */
+const alignFinalNewline = (before: string | undefined, after: string | undefined): string | undefined =>
+  before &&
+  after !== `${before}\n` &&
+  !endsWithNewline(before) &&
+  after?.includes(`${before}\n`) &&
+  !isBinary(after)
+    ? `${before}\n`
+    : before;
 
 /**
  * Removes the "No newline at end of file" marker from the diff of a value that is not a whole file. If the final newline
