@@ -112,6 +112,7 @@ export {
   type Stored,
   type WithValidReferences,
 } from "./typed-settings.ts";
+export type { SettingChange } from "../../revision/setting-change.ts";
 export { at, type Path, pathEquals } from "../../values/path.ts";
 export {
   isPlainObject,

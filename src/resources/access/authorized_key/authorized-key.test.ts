@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
@@ -54,4 +55,22 @@ test("deletes only the declared key", () => {
     `${b}\n`,
     "renew_logins",
   ]);
+});
+
+test.each<[string, string, [name: string, before: string] | undefined, string[]]>([
+  ["a key that is added", `from="::1" ${a}\nrestrict ${a}\n${b}\n`, ["key", b], ["::1", "restrict"]],
+  ["a key that was absent", `restrict ${a}\n`, ["state", "absent"], ["restrict"]],
+  ["a key with a secret", `command="run \\"secret\\"" ${a}\n`, ["key", b], ["command="]],
+  ["a line that stays", `${a}\n`, ["key", b], []],
+  ["a key that the step already manages", `restrict ${b}\n`, ["key", b], []],
+  ["a new step, whose diff shows them", `restrict ${a}\n`, undefined, []],
+])("lists the replaced lines of %s", (_, text, edit, options) => {
+  const changes = (edit ? [edit] : []).map(([name, before]) => ({
+    ...{ path: at(name), before, after: undefined },
+    ...{ unknown: false, sensitive: false },
+  }));
+  const step = keyStep({ key: `${b}\n${a}` });
+  const effects = kind.sideEffects!(keyFile(text), step, { named: new Set() }, changes)?.text ?? [];
+  expect(effects).toEqual(options.map((option) => expect.stringContaining(option)));
+  expect(effects.join()).not.toContain("secret");
 });

@@ -32,6 +32,7 @@ import {
   type ReadRequest,
   refuseUnreadableFile,
   requireAccounts,
+  type SettingChange,
   type SideEffects,
   type TextLine,
   Unknown,
@@ -64,6 +65,7 @@ import {
 import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import { keyMembers, withoutKeysDeclaredIn } from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
+import { describeReplacedLines } from "./replaced-lines.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
@@ -120,7 +122,7 @@ export const authorizedKeyKind = defineStep({
   plan: {
     needs: ({ planned }) => requireAccounts(planned, "user", "user"),
     check: checkPlan,
-    sideEffects: ({ planned, facts }) => describeRemovedKeys(facts, planned),
+    sideEffects: ({ planned, facts, changes }) => describeRemovedKeys(facts, planned, changes),
   },
   apply: applyKeys,
   delete: deleteKeys,
@@ -349,11 +351,20 @@ function describeExtraKeys(
 function describeRemovedKeys(
   facts: UserAuthorizedKeysFiles,
   settings: AuthorizedKeyStepValues,
+  changes: readonly SettingChange[],
 ): SideEffects | undefined {
-  if (!hasKnownKeySettings(settings) || settings.state === "absent" || settings.exclusive !== true)
-    return undefined;
-  const text = findExtraKeys(facts, settings).map(({ entry, path }) => describeRemoval(entry, path));
-  if (text.length === 0) return undefined;
-  const count = text.length === 1 ? "1 other key" : `${text.length} other keys`;
-  return { text, textWithoutContents: [`removes ${count}`], removes: [] };
+  if (!hasKnownKeySettings(settings) || settings.state === "absent") return undefined;
+  const extra = settings.exclusive === true ? findExtraKeys(facts, settings) : [];
+  const replaced = describeReplacedLines(facts, settings, changes);
+  if (extra.length + replaced.length === 0) return undefined;
+  const summarize = (verb: string, { length }: readonly unknown[], noun: string) =>
+    length === 0 ? [] : [`${verb} ${length} ${noun}${length === 1 ? "" : "s"}`];
+  return {
+    text: [...extra.map(({ entry, path }) => describeRemoval(entry, path)), ...replaced],
+    textWithoutContents: [
+      ...summarize("removes", extra, "other key"),
+      ...summarize("replaces", replaced, "existing line"),
+    ],
+    removes: [],
+  };
 }
