@@ -558,6 +558,7 @@ export const diagnosticCodes: readonly string[] = [
   "unclosed-template-directive",
   "unclosed-template-sequence",
   "unconfirmed-change",
+  "undeclared-column-privileges",
   "undeclared-reference",
   "undeclared-variable",
   "unexpected-block-label",

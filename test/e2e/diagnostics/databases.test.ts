@@ -66,6 +66,11 @@ describeLab("diagnostic codes of databases", () => {
       settings: 'name = "mysql"; state = "absent"',
       detail: "Conn3x will not drop it",
     });
+    triggers("mysql_grant", "undeclared-column-privileges", {
+      setUp: mysql("CREATE USER clerk@localhost; GRANT SELECT (Host) ON mysql.db TO clerk@localhost"),
+      settings: 'user = "clerk"; database = "mysql"; table = "db"; privileges = []',
+      detail: "SELECT (Host) ON db",
+    });
     triggers("mysql_grant", "unknown-privilege", {
       setUp: mysql("CREATE USER reader@localhost"),
       settings: 'user = "reader"; database = "mysql"; privileges = ["SELCT"]',
@@ -104,6 +109,11 @@ describeLab("diagnostic codes of databases", () => {
     triggers("postgresql_grant", "database-connection-not-allowed", {
       settings: 'role = "pg_monitor"; database = "template0"; on = "schema"; privileges = ["USAGE"]',
       detail: "does not accept connections",
+    });
+    triggers("postgresql_grant", "undeclared-column-privileges", {
+      setUp: psql("CREATE ROLE clerk; CREATE TABLE prices (net int); GRANT SELECT (net) ON prices TO clerk"),
+      settings: 'role = "clerk"; database = "postgres"; on = "table"; object = "prices"; privileges = []',
+      detail: "SELECT (net) ON prices",
     });
     triggers("postgresql_grant", "unknown-privilege", {
       settings: 'role = "pg_monitor"; database = "postgres"; on = "database"; privileges = ["SELECT"]',

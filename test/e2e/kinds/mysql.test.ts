@@ -67,6 +67,21 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     ]);
   });
 
+  test("every refresh warns about column privileges that exceed the grant on a table", async () => {
+    await sql("CREATE USER clerk@localhost; CREATE DATABASE office; CREATE TABLE office.t (a INT, b INT)");
+    const grant = { user: "clerk", database: "office", table: "t", privileges: ["SELECT"] };
+    const stored = await settled("mysql_grant", grant);
+    await sql("GRANT SELECT (a), UPDATE (b) ON office.t TO clerk@localhost");
+    await host().must("mysql -uclerk -e 'UPDATE office.t SET b = 1'");
+    const warning = [{ severity: "warning", detail: expect.stringContaining("columns: UPDATE (b) ON t.") }];
+    expect(await planProblems("mysql_grant", grant)).toMatchObject(warning);
+    const refreshed = await driver("mysql_grant").read(stored);
+    expect(refreshed.diagnostics).toMatchObject(warning);
+    expect((await driver("mysql_grant").read(refreshed)).diagnostics).toMatchObject(warning);
+    await sql("REVOKE UPDATE (b) ON office.t FROM clerk@localhost");
+    expect((await driver("mysql_grant").read(refreshed)).diagnostics).toEqual([]);
+  });
+
   test("an ed25519 password with special characters converges and is restored after drift", async () => {
     await sql("SET GLOBAL sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
     const user = { name: "o'd\\d`;", plugin: "ed25519", password: "it's\n\\! id \\" };

@@ -64,6 +64,31 @@ describeLab("PostgreSQL", () => {
     await sql("DROP SCHEMA sharing CASCADE; DROP ROLE sharer");
   });
 
+  test.each<PlainObject>([{ on: "table", object: "t" }, { on: "all_tables" }])(
+    "every refresh warns about column privileges that exceed the grant %j",
+    async (target) => {
+      await sql("CREATE ROLE clerk; CREATE SCHEMA office; CREATE TABLE office.t (a int, b int, c int)");
+      const grant = {
+        role: "clerk",
+        database: "postgres",
+        schema: "office",
+        privileges: ["SELECT"],
+        ...target,
+      };
+      const stored = await settled("postgresql_grant", grant);
+      await sql("GRANT SELECT (a), UPDATE (b, c) ON office.t TO clerk; ALTER TABLE office.t DROP c");
+      expect(await sql("SELECT has_column_privilege('clerk', 'office.t', 'b', 'UPDATE')")).toBe("t");
+      const warning = [{ severity: "warning", detail: expect.stringContaining("columns: UPDATE (b) ON t.") }];
+      expect(await planProblems("postgresql_grant", grant)).toMatchObject(warning);
+      const refreshed = await driver("postgresql_grant").read(stored);
+      expect(refreshed.diagnostics).toMatchObject(warning);
+      expect((await driver("postgresql_grant").read(refreshed)).diagnostics).toMatchObject(warning);
+      await sql("REVOKE UPDATE (b) ON office.t FROM clerk");
+      expect((await driver("postgresql_grant").read(refreshed)).diagnostics).toEqual([]);
+      await sql("DROP SCHEMA office CASCADE; DROP ROLE clerk");
+    },
+  );
+
   test("drops an absent database, but does not drop it again when the step is removed", async () => {
     await sql("CREATE DATABASE former");
     const gone = await settled("postgresql_database", {

@@ -6,7 +6,7 @@
 import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { defineSqlQuery } from "../shared/client.ts";
 import { getAccountHost, groupRowsByTag, mysql, parseColumns, quoteLiteral } from "../shared/mysql.ts";
-import { subtractNames } from "../shared/privileges.ts";
+import { type ColumnPrivilege, subtractNames } from "../shared/privileges.ts";
 import { loginSettingNames } from "../shared/settings.ts";
 import type { GrantSettings } from "./schema.ts";
 
@@ -17,6 +17,8 @@ export interface GrantFacts {
   readonly all: readonly string[];
   readonly held: readonly string[];
   readonly hasGrantOption: boolean;
+  /** The account's privileges on individual columns. They are only read for a grant on a table. */
+  readonly columns: readonly ColumnPrivilege[];
 }
 
 export const grantIdentity = ["user", "host", "database", "table"] as const;
@@ -58,7 +60,15 @@ function buildGrantQuery(grant: MysqlGrantQueryKey): string {
     ...(level === "USER" ? [] : [buildNameCondition("TABLE_SCHEMA", grant.database)]),
     ...(level === "TABLE" ? [buildNameCondition("TABLE_NAME", grant.table)] : []),
   ];
-  return `SELECT PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.${level}_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
+  const where = `WHERE ${conditions.join(" AND ")}`;
+  return [
+    `SELECT PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.${level}_PRIVILEGES ${where};`,
+    ...(level === "TABLE"
+      ? [
+          `SELECT 'column', PRIVILEGE_TYPE, COLUMN_NAME FROM information_schema.COLUMN_PRIVILEGES ${where} ORDER BY 3, 2;`,
+        ]
+      : []),
+  ].join("\n");
 }
 
 export const grantFacts = defineSqlQuery(mysql, {
@@ -73,7 +83,9 @@ export const grantFacts = defineSqlQuery(mysql, {
   }),
   each: buildGrantQuery,
   parse(rows, { accounts, known }, grant): GrantFacts {
-    const columns = rows.map(parseColumns);
+    const tagged = groupRowsByTag(rows);
+    // The rows of the grant itself have no tag, and are the only ones with two columns.
+    const own = rows.map(parseColumns).filter((row) => row.length === 2);
     const possible = { USER: known, SCHEMA: databasePrivileges, TABLE: tablePrivileges }[
       getGrantLevel(grant)
     ];
@@ -81,10 +93,15 @@ export const grantFacts = defineSqlQuery(mysql, {
       accounts,
       all: possible.filter((name) => known.includes(name)),
       held: subtractNames(
-        columns.map(([name]) => name!),
+        own.map(([name]) => name!),
         ["USAGE"],
       ).toSorted(),
-      hasGrantOption: columns.some(([, grantable]) => grantable === "YES"),
+      hasGrantOption: own.some(([, grantable]) => grantable === "YES"),
+      columns: tagged("column").map(([privilege, column]) => ({
+        privilege: privilege!,
+        table: grant.table,
+        column: column!,
+      })),
     };
   },
 });

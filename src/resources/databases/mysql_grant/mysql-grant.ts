@@ -11,6 +11,7 @@
 
 import {
   type Desired,
+  type Diagnostic,
   defineStep,
   definiteValue,
   errorAt,
@@ -25,7 +26,12 @@ import {
 import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { getAccountHost, mysql, parseAccount, quoteAccount, quoteIdentifier } from "../shared/mysql.ts";
-import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../shared/privileges.ts";
+import {
+  expandPrivileges,
+  reportUnknownPrivileges,
+  subtractNames,
+  warnOfColumnPrivileges,
+} from "../shared/privileges.ts";
 import { createServerIdHooks } from "../shared/settings.ts";
 import { type GrantFacts, getGrantLevel, grantFacts, grantIdentity } from "./facts.ts";
 import { type GrantSettings, grantSettings } from "./schema.ts";
@@ -82,12 +88,18 @@ export const mysqlGrantKind = defineStep({
         grant_option: facts.hasGrantOption,
         ...(!isSameSet(facts.held, getDesiredPrivileges(settings, facts)) && { privileges: facts.held }),
       }),
+    warnings: ({ settings, facts, isIgnored }) =>
+      isIgnored("privileges") ? [] : findWarnings(settings, facts),
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => [
     ...reportUnknownNames("user", "account", [formatAccountName(planned)], facts.accounts),
     ...reportUnknownPrivileges(subtractNames(getDesiredPrivileges(planned, facts), facts.held), facts.all),
   ],
+  plan: {
+    // The refresh has already checked an existing step.
+    check: ({ known, prior, facts }) => (known && prior === undefined ? findWarnings(known, facts) : []),
+  },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
   removal: { forecast: true },
@@ -118,6 +130,15 @@ const getDesiredPrivileges = (
   { privileges }: Pick<Planned<GrantSettings>, "privileges">,
   { all }: GrantFacts,
 ): readonly string[] => subtractNames(expandPrivileges(privileges, all, aliases), ["USAGE"]);
+
+function findWarnings(
+  grant: Pick<Planned<GrantSettings>, "privileges">,
+  facts: GrantFacts,
+): readonly Diagnostic[] {
+  const desired = getDesiredPrivileges(grant, facts);
+  // Revoking a privilege on a table also revokes it on the columns.
+  return warnOfColumnPrivileges(facts.columns, [...desired, ...facts.held]);
+}
 
 function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
   const { held, hasGrantOption } = facts;

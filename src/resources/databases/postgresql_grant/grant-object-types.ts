@@ -34,6 +34,13 @@ export interface GrantObjectTypeDefinition {
    */
   readonly parts?: (grant: GrantObjectSelector, grantee: string) => string;
   /**
+   * Returns a query for the `privilege`, `relation` and `attname` of each column privilege that a role does not also hold
+   * on the whole table. It is only defined for grants on tables.
+   *
+   * @param grantee an SQL expression for the OID of the role
+   */
+  readonly columns?: (grant: GrantObjectSelector, grantee: string) => string;
+  /**
    * Returns a query for the `acl`, `owner`, `creator` and `target` of the default privileges that apply in every schema,
    * including the built-in EXECUTE for PUBLIC. It is only defined for grants on future objects.
    */
@@ -58,6 +65,12 @@ const catalogueTarget = (
 const ownerColumn = (columnPrefix: string): string =>
   columnPrefix === "dat" ? "datdba" : `${columnPrefix}owner`;
 
+const buildColumnQuery = (tables: string, grantee: string): string =>
+  `SELECT DISTINCT privilege_type AS privilege, relname AS relation, attname
+FROM (SELECT oid, relname, relacl FROM ${tables} AND relowner <> ${grantee}) tables
+JOIN pg_attribute ON attrelid = tables.oid AND NOT attisdropped, aclexplode(attacl)
+WHERE grantee = ${grantee} AND privilege_type NOT IN (SELECT held.privilege_type FROM aclexplode(relacl) held WHERE held.grantee = ${grantee})`;
+
 function relationTargets(
   aclType: string,
   keyword: string,
@@ -66,8 +79,12 @@ function relationTargets(
   const from = (grant: GrantObjectSelector) =>
     `pg_class WHERE relkind IN (${relkinds}) AND relnamespace = ${buildSchemaOidQuery(grant)}`;
   const target = `'${keyword} ' || oid::regclass`;
+  const fromOne = (grant: GrantObjectSelector) =>
+    `${from(grant)} AND relname = ${quoteLiteral(grant.object ?? "")}`;
+  const hasColumns = keyword === "TABLE";
   return {
     all: {
+      ...(hasColumns && { columns: (grant, grantee) => buildColumnQuery(from(grant), grantee) }),
       ...catalogueTarget(aclType, "rel", target, (grant) =>
         [from(grant), ...(grant.excluded ?? []).map((name) => `relname <> ${quoteLiteral(name)}`)].join(
           " AND ",
@@ -77,12 +94,8 @@ function relationTargets(
         `SELECT '${keyword.toLowerCase()}:' || relname FROM ${from(grant)} AND relowner <> ${grantee} AND ${grantee} IN (SELECT grantee FROM aclexplode(relacl) WHERE grantor = relowner)`,
     },
     one: {
-      ...catalogueTarget(
-        aclType,
-        "rel",
-        target,
-        (grant) => `${from(grant)} AND relname = ${quoteLiteral(grant.object ?? "")}`,
-      ),
+      ...catalogueTarget(aclType, "rel", target, fromOne),
+      ...(hasColumns && { columns: (grant, grantee) => buildColumnQuery(fromOne(grant), grantee) }),
       names: (grant) => `SELECT relname FROM ${from(grant)}`,
     },
   };

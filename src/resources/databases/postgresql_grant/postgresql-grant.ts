@@ -31,7 +31,13 @@ import {
   type Stored,
 } from "../../framework/index.ts";
 import { executeSql } from "../shared/client.ts";
-import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../shared/privileges.ts";
+import {
+  type ColumnPrivilege,
+  expandPrivileges,
+  reportUnknownPrivileges,
+  subtractNames,
+  warnOfColumnPrivileges,
+} from "../shared/privileges.ts";
 import {
   buildConnectCommand,
   jsonObject,
@@ -61,6 +67,8 @@ interface GrantFacts extends PostgresqlServerFacts {
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
   /** The tables or sequences on which the role has privileges, as claim key segments. It is set for a grant on all of them. */
   readonly parts?: readonly string[];
+  /** The role's privileges on individual columns, except those that it also holds on the whole table. */
+  readonly columns?: readonly ColumnPrivilege[];
   /** The role's default privileges for the whole database. PostgreSQL adds them to the defaults of each schema. */
   readonly inherited?: readonly string[];
   /** The privileges that this server version supports for the selected type of object. */
@@ -113,10 +121,16 @@ export const postgresqlGrantKind = defineStep({
     ),
     exists: ({ settings, facts, wasCreated }) => isInEffect(facts, settings, wasCreated),
     values: ({ settings, facts }) => readValues(facts, settings),
+    warnings: ({ settings, facts, isIgnored }) =>
+      isIgnored("privileges") ? [] : findWarnings(settings, facts),
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => checkObjects(planned, facts),
-  plan: { sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) } },
+  plan: {
+    // The refresh has already checked an existing step.
+    check: ({ known, prior, facts }) => (known && prior === undefined ? findWarnings(known, facts) : []),
+    sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) },
+  },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   // The step never grants database-wide defaults, so removing it does not revoke them.
   delete: ({ prior, facts, shared }) =>
@@ -160,7 +174,7 @@ const buildInheritedClause = (grant: GrantIdentity, defaults: string): string =>
   `FROM (${defaults}) defaults, aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantee <> owner`;
 
 function buildGrantQuery(grant: GrantIdentity): string {
-  const { aclType, names, objects, parts, databaseDefaults } = targets[grant.on];
+  const { aclType, names, objects, parts, columns, databaseDefaults } = targets[grant.on];
   // Only count privileges that the object's owner granted. Those are the ones that a superuser's GRANT and REVOKE
   // affect, because PostgreSQL runs them on behalf of the owner.
   const privileges = (condition: string) =>
@@ -171,6 +185,9 @@ function buildGrantQuery(grant: GrantIdentity): string {
     selectJson({
       holdings: `ARRAY(SELECT DISTINCT ${holding} ${buildFromClause(grant)} ORDER BY 1)`,
       ...(parts && { parts: `ARRAY(${parts(grant, granteeOid(grant))})` }),
+      ...(columns && {
+        columns: `ARRAY(SELECT ${jsonObject({ privilege: "privilege", table: "relation", column: "attname" })} FROM (${columns(grant, granteeOid(grant))}) granted ORDER BY relation, attname, privilege)`,
+      }),
       ...(databaseDefaults && {
         inherited: `ARRAY(SELECT privilege_type ${buildInheritedClause(grant, databaseDefaults(grant))} ORDER BY 1)`,
       }),
@@ -197,6 +214,11 @@ const getDesiredPrivileges = (
   { privileges }: Pick<Planned<GrantSettings>, "privileges">,
   { all = [] }: GrantFacts,
 ) => expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
+
+const findWarnings = (
+  grant: Pick<Planned<GrantSettings>, "privileges">,
+  facts: GrantFacts,
+): readonly Diagnostic[] => warnOfColumnPrivileges(facts.columns ?? [], getDesiredPrivileges(grant, facts));
 
 /** Returns the database-wide default privileges that new objects would receive although the step does not list them. */
 const findUnwantedDefaults = (

@@ -6,11 +6,13 @@ import {
   bool,
   type Diagnostic,
   errorAt,
+  excerpt,
   isSameSet,
   knownStrings,
   type MaybeUnknown,
   stringList,
   suggestOrListChoices,
+  warningAt,
 } from "../../framework/index.ts";
 
 const normalisePrivilege = (privilege: string): string =>
@@ -21,7 +23,7 @@ export const privilegeSettings = {
     required: true,
     observed: true,
     description:
-      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them.',
+      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them. Privileges on individual columns are not managed. A step for a table warns about those that exceed this list.',
     equivalent: (a, b) => isSameSet(a.map(normalisePrivilege), b.map(normalisePrivilege)),
     // Privileges are inserted into SQL without quoting, so they must be plain words.
     check: (privileges) =>
@@ -72,6 +74,36 @@ export const reportUnknownPrivileges = (
     ),
     withoutValues: `One of the privileges cannot be granted on this type of object. ${suggestOrListChoices("", all)}`,
   }));
+
+/** A privilege that was granted on one column of a table, as in `GRANT UPDATE (price) ON orders`. */
+export interface ColumnPrivilege {
+  readonly privilege: string;
+  readonly table: string;
+  readonly column: string;
+}
+
+const maxListedColumns = 10;
+
+/**
+ * Returns a warning that names the column privileges that exceed the privileges on the table. They are not revoked,
+ * because a step cannot declare the ones that are intended.
+ *
+ * @param covered the privileges that apply to the whole table
+ */
+export function warnOfColumnPrivileges(
+  columns: readonly ColumnPrivilege[],
+  covered: readonly string[],
+): readonly Diagnostic[] {
+  const extra = columns
+    .filter(({ privilege }) => !covered.includes(privilege))
+    .map(({ privilege, table, column }) => excerpt(`${privilege} (${column}) ON ${table}`));
+  if (extra.length === 0) return [];
+  const rest = extra.length > maxListedColumns ? ` and ${extra.length - maxListedColumns} more` : "";
+  const detail = `The grantee also has these privileges on individual columns: ${extra.slice(0, maxListedColumns).join(", ")}${rest}. Conn3x does not manage column privileges. If they are not intended, remove them with REVOKE on the server.`;
+  return [
+    warningAt("privileges", "undeclared-column-privileges", "Undeclared privileges on columns", detail),
+  ];
+}
 
 export const subtractNames = (names: readonly string[], others: readonly string[]): readonly string[] =>
   names.filter((name) => !others.includes(name));
