@@ -408,6 +408,7 @@ export const diagnosticCodes: readonly string[] = [
   "output-precondition-failed",
   "output-read-failed",
   "output-write-failed",
+  "overlapping-database-grant",
   "package-held",
   "package-management-unavailable",
   "package-simulation-failed",

@@ -71,6 +71,11 @@ describeLab("diagnostic codes of databases", () => {
       settings: 'user = "clerk"; database = "mysql"; table = "db"; privileges = []',
       detail: "SELECT (Host) ON db",
     });
+    triggers("mysql_grant", "overlapping-database-grant", {
+      setUp: mysql("CREATE USER lender@localhost; GRANT INSERT ON `lib\\_a`.* TO lender@localhost"),
+      settings: 'user = "lender"; database = "lib_a"; privileges = ["SELECT"]',
+      detail: "`lib\\_a`.* with different privileges (INSERT)",
+    });
     triggers("mysql_grant", "unknown-privilege", {
       setUp: mysql("CREATE USER reader@localhost"),
       settings: 'user = "reader"; database = "mysql"; privileges = ["SELCT"]',

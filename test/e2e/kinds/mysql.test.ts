@@ -82,6 +82,24 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect((await driver("mysql_grant").read(refreshed)).diagnostics).toEqual([]);
   });
 
+  test.each([
+    ["lib_a", "lib\\_a"],
+    ["lib\\_a", "lib_a"],
+  ])("a grant on %s warns about different privileges on %s", async (database, other) => {
+    await sql("CREATE OR REPLACE USER lender@localhost");
+    await sql(
+      `GRANT SELECT ON \`${other}\`.* TO lender@localhost; GRANT DROP ON lib_b.* TO lender@localhost`,
+    );
+    const stored = await settled("mysql_grant", { user: "lender", database, privileges: ["SELECT"] });
+    await sql(`GRANT INSERT ON \`${other}\`.* TO lender@localhost`);
+    expect((await driver("mysql_grant").read(stored)).diagnostics).toMatchObject([
+      {
+        severity: "warning",
+        detail: expect.stringContaining(`\`${other}\`.* with different privileges (INSERT, SELECT)`),
+      },
+    ]);
+  });
+
   test("an ed25519 password with special characters converges and is restored after drift", async () => {
     await sql("SET GLOBAL sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
     const user = { name: "o'd\\d`;", plugin: "ed25519", password: "it's\n\\! id \\" };

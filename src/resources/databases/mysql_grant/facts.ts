@@ -3,7 +3,7 @@
  * because each server version abbreviates its output differently.
  */
 
-import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
+import { groupBy, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { defineSqlQuery } from "../shared/client.ts";
 import { getAccountHost, groupRowsByTag, mysql, parseColumns, quoteLiteral } from "../shared/mysql.ts";
 import { type ColumnPrivilege, subtractNames } from "../shared/privileges.ts";
@@ -19,6 +19,8 @@ export interface GrantFacts {
   readonly hasGrantOption: boolean;
   /** The account's privileges on individual columns. They are only read for a grant on a table. */
   readonly columns: readonly ColumnPrivilege[];
+  /** The account's grants on the same database name with other escaping, such as `my\_app` for `my_app`. */
+  readonly otherSpellings: readonly { readonly database: string; readonly held: readonly string[] }[];
 }
 
 export const grantIdentity = ["user", "host", "database", "table"] as const;
@@ -53,10 +55,22 @@ export function getGrantLevel({ database, table }: MysqlGrantQueryKey): "USER" |
 const buildNameCondition = (column: string, name: string): string =>
   `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${quoteLiteral(name)}), ${quoteLiteral(name)}))`;
 
+/** Returns a query for the grants whose database name differs from `database` only in the escaping of `_` and `%`. */
+function buildSpellingQuery(granteeCondition: string, database: string): string {
+  const unescaped = String.raw`REPLACE(REPLACE(TABLE_SCHEMA, '\\_', '_'), '\\%', '%')`;
+  const conditions = [
+    granteeCondition,
+    buildNameCondition(unescaped, database.replace(/\\([_%])/g, "$1")),
+    `NOT (${buildNameCondition("TABLE_SCHEMA", database)})`,
+  ];
+  return `SELECT 'spelling', TABLE_SCHEMA, PRIVILEGE_TYPE FROM information_schema.SCHEMA_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
+}
+
 function buildGrantQuery(grant: MysqlGrantQueryKey): string {
   const level = getGrantLevel(grant);
+  const granteeCondition = `HEX(GRANTEE) = HEX(${quoteLiteral(`'${grant.user}'@'${getAccountHost(grant)}'`)})`;
   const conditions = [
-    `HEX(GRANTEE) = HEX(${quoteLiteral(`'${grant.user}'@'${getAccountHost(grant)}'`)})`,
+    granteeCondition,
     ...(level === "USER" ? [] : [buildNameCondition("TABLE_SCHEMA", grant.database)]),
     ...(level === "TABLE" ? [buildNameCondition("TABLE_NAME", grant.table)] : []),
   ];
@@ -67,6 +81,9 @@ function buildGrantQuery(grant: MysqlGrantQueryKey): string {
       ? [
           `SELECT 'column', PRIVILEGE_TYPE, COLUMN_NAME FROM information_schema.COLUMN_PRIVILEGES ${where} ORDER BY 3, 2;`,
         ]
+      : []),
+    ...(level === "SCHEMA" && /[_%]/.test(grant.database)
+      ? [buildSpellingQuery(granteeCondition, grant.database)]
       : []),
   ].join("\n");
 }
@@ -97,6 +114,15 @@ export const grantFacts = defineSqlQuery(mysql, {
         ["USAGE"],
       ).toSorted(),
       hasGrantOption: own.some(([, grantable]) => grantable === "YES"),
+      otherSpellings: [...groupBy(tagged("spelling"), ([database]) => database!)].map(
+        ([database, granted]) => ({
+          database,
+          held: subtractNames(
+            granted.map(([, privilege]) => privilege!),
+            ["USAGE"],
+          ).toSorted(),
+        }),
+      ),
       columns: tagged("column").map(([privilege, column]) => ({
         privilege: privilege!,
         table: grant.table,

@@ -15,6 +15,7 @@ import {
   defineStep,
   definiteValue,
   errorAt,
+  excerpt,
   isSameSet,
   knownStrings,
   type Operation,
@@ -22,6 +23,7 @@ import {
   type Planned,
   reportReadFailure,
   reportUnknownNames,
+  warningAt,
 } from "../../framework/index.ts";
 import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
@@ -136,8 +138,21 @@ function findWarnings(
   facts: GrantFacts,
 ): readonly Diagnostic[] {
   const desired = getDesiredPrivileges(grant, facts);
-  // Revoking a privilege on a table also revokes it on the columns.
-  return warnOfColumnPrivileges(facts.columns, [...desired, ...facts.held]);
+  return [
+    // Revoking a privilege on a table also revokes it on the columns.
+    ...warnOfColumnPrivileges(facts.columns, [...desired, ...facts.held]),
+    // The server uses only the first grant that matches a database, so one with fewer privileges also matters.
+    ...facts.otherSpellings
+      .filter(({ held }) => !isSameSet(held, desired))
+      .map(({ database, held }) =>
+        warningAt(
+          "database",
+          "overlapping-database-grant",
+          "Another grant applies to the same database",
+          `The account also has a grant on ${excerpt(quoteIdentifier(database))}.* with different privileges (${held.join(", ") || "none"}). The two names differ only in the escaping of "_" or "%", so the server may use that grant instead of this one. Revoke that grant, or use its spelling in "database" to manage it.`,
+        ),
+      ),
+  ];
 }
 
 function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
