@@ -4,6 +4,7 @@
  */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import type { AppliedInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { storageCases } from "../removal/cases.ts";
@@ -121,6 +122,19 @@ describeLab("storage kinds", () => {
       await must("umount /mnt/stacked");
       await removed("mount", made);
       await must("! grep /mnt/stacked /proc/mounts /etc/fstab");
+    });
+
+    test("the plan reports the limits that a tmpfs keeps when their options are removed", async () => {
+      const withOptions = (...options: string[]) => ({ ...tmpfs, path: "/mnt/limited", options });
+      const describePlan = ({ decision }: AppliedInstance) => JSON.stringify(decision);
+      const made = await settled("mount", withOptions("size=4M", "nr_inodes=99"));
+      const resized = await settled("mount", withOptions("size=8M", "nr_inodes=99"), made);
+      expect(describePlan(resized)).not.toContain("next boot");
+      const unlimited = await settled("mount", withOptions(), resized);
+      expect(describePlan(unlimited)).toContain("keeps the current size until the next boot");
+      expect(describePlan(unlimited)).toContain("keeps the current inode limit until the next boot");
+      expect(await must("findmnt -no OPTIONS /mnt/limited")).toContain("size=8192k,nr_inodes=99");
+      await removed("mount", unlimited);
     });
 
     test("keeps an existing mount and its data", async () => {

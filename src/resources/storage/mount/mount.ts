@@ -250,6 +250,18 @@ function findWarnings(
   return found;
 }
 
+/** The limits of a tmpfs, each with the pattern of the options that set it. See tmpfs(5). */
+const tmpfsLimits = { size: /^(?:size|nr_blocks)=/, "inode limit": /^nr_inodes=/ };
+
+/** Returns the names of the limits that a mounted tmpfs keeps although their options are removed from fstab. */
+function findKeptLimits(desired: Settings<MountSettings>, { live, entries }: MountFacts): readonly string[] {
+  if (live?.type !== "tmpfs" || desiredMountState(desired) === false) return [];
+  const isSet = (options: readonly string[], pattern: RegExp) => options.some((one) => pattern.test(one));
+  return Object.entries(tmpfsLimits)
+    .filter(([, pattern]) => isSet(entries[0]?.options ?? [], pattern) && !isSet(desired.options, pattern))
+    .map(([name]) => name);
+}
+
 function describeSideEffects(desired: Settings<MountSettings>, facts: MountFacts): readonly string[] {
   const hides =
     facts.hasContent &&
@@ -266,6 +278,10 @@ function describeSideEffects(desired: Settings<MountSettings>, facts: MountFacts
           "keeps the current mode, uid and gid until the next boot, because unmounting a tmpfs erases its files",
         ]
       : []),
+    ...findKeptLimits(desired, facts).map(
+      (name) =>
+        `keeps the current ${name} until the next boot, because a remount does not reset a removed option`,
+    ),
     ...facts.foreign.map(({ type }) => `requires unmounting the ${type} file system currently at this path`),
     ...(needsFreshMount(desired, facts)
       ? ["briefly unmounts the file system, because a remount cannot change these options"]
