@@ -279,6 +279,12 @@ fi`);
 const resetInheritedGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
   chgrp -- "$(id -g)" "$held" || exit 1`);
 
+const refusePlantedFile = registerFragment(
+  raw(
+    `[ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it is owned by user \${old_owner%:*}, who may have planted it to read the new content. Set owner, or chown it to root manually"`,
+  ),
+);
+
 /**
  * Prevents an untrusted user from obtaining the new content by planting the old file in a shared directory.
  *
@@ -291,9 +297,7 @@ const checkUntrustedOwner = (
 ): Script => script`if [ -n "$old" ] && [ -n "$c3x_shared" ] && ! c3x_is_trusted "\${old_owner%:*}"; then
 ${
   owner === undefined
-    ? raw(
-        `  [ "\${old_owner%:*}" = "$c3x_owner" ] || refuse "it is owned by user \${old_owner%:*}, who may have planted it to read the new content. Set owner, or chown it to root manually"`,
-      )
+    ? refusePlantedFile
     : script`  chown -- ${owner} "$held" || exit 1
   [ "$(c3x_exec_stat %u -L "$held")" = "\${old_owner%:*}" ] || like_owner="" like_mode=`
 }
