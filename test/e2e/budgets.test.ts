@@ -14,6 +14,8 @@ import { countRoundTrips } from "./round-trips.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 const program = bundledProgram();
+/** A retry would find the objects of the first attempt, so it would measure an apply that changes nothing. */
+const once = { retry: 0 };
 const upTo = (count: number) => [...Array(count).keys()];
 
 describeLab("budgets", () => {
@@ -89,7 +91,7 @@ systemctl restart ssh`),
     expect(log).not.toContain("hostkeys-prove");
   });
 
-  test("a first apply of 21 file-related steps stays within its budget", async () => {
+  test("a first apply of 21 file-related steps stays within its budget", once, async () => {
     configure([
       ...renderSteps({ directory: (n) => ({ path: `/srv/d${n}` }) }, upTo(2)),
       ...renderSteps({ file: (n) => ({ path: `/srv/d0/f${n}`, content: "text" }) }, upTo(12)),
@@ -99,7 +101,7 @@ systemctl restart ssh`),
     await expectAtMost({ roundTrips: 5, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
   });
 
-  test("a first apply of a package, a service and a handler stays within its budget", async () => {
+  test("a first apply of a package, a service and a handler stays within its budget", once, async () => {
     configure([
       ...renderSteps({ package: () => ({ name: "tree" }) }, [0]),
       'step "config" {\nfile {\npath = "/etc/lab-web/config"\ncontent = "a"\n}\nnotify = [handler.web]\n}\n',
@@ -117,7 +119,7 @@ systemctl restart ssh`),
     expect(runs("systemctl")).toBeLessThanOrEqual(11);
   });
 
-  test("a first apply of a tree with 10 directories stays within its budget", async () => {
+  test("a first apply of a tree with 10 directories stays within its budget", once, async () => {
     for (const n of upTo(10)) {
       mkdirSync(join(directory, `site/${n}`), { recursive: true });
       writeFileSync(join(directory, `site/${n}/f`), "text");
