@@ -33,7 +33,7 @@ function listChanges(theme: Theme, steps: readonly Step[]): readonly StoryEvent[
       ([setting, values]) =>
         values
           .filter((value) => JSON.stringify(value) !== JSON.stringify(step.settings[setting]))
-          .map((value) => ({ type: "change" as const, index, setting, value })),
+          .map((value) => ({ type: "change" as const, index, kind: step.kind, setting, value })),
     ),
   );
 }

@@ -18,8 +18,14 @@ export type StoryEvent =
   | { readonly type: "fail" | "kill"; readonly step: Step; readonly index: number }
   | { readonly type: "remove" | "rename" | "reorder" | "flip"; readonly index: number }
   | { readonly type: "move"; readonly index: number; readonly target: number }
-  /** Changes a setting, or deletes it if there is no `value`. */
-  | { readonly type: "change"; readonly index: number; readonly setting: string; readonly value?: unknown }
+  /** Changes a setting, or deletes it if there is no `value`. With `kind`, a step of another kind is left unchanged. */
+  | {
+      readonly type: "change";
+      readonly index: number;
+      readonly kind?: string;
+      readonly setting: string;
+      readonly value?: unknown;
+    }
   /** Runs a script on the host. With `thenDestroy`, no apply can revert the change before the next destroy. */
   | { readonly type: "manual"; readonly script: string; readonly thenDestroy?: boolean }
   | { readonly type: "destroy" };
@@ -72,6 +78,8 @@ export function applyEvent(steps: readonly Step[], event: StoryEvent): readonly 
     case "change":
       // The setting belongs to the kind of one step, so the index does not wrap around.
       if (position !== event.index) return steps;
+      // Another step can have this index if an earlier event was rejected.
+      if (event.kind !== undefined && event.kind !== chosen.kind) return steps;
       return steps.with(position, withSetting(chosen, event.setting, event.value));
     case "move": {
       const other = event.target % steps.length;
