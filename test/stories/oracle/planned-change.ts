@@ -109,11 +109,24 @@ function coversKey(kind: string, settings: Settings, { key, before, after }: Dif
   return new RegExp(`^(?:${pattern})$`).test(key);
 }
 
-/** Returns whether a difference belongs to the object of a change, or to a volume that it announces to create. */
+/** Returns whether a difference belongs to the object of a change, or to a side effect that the change announces. */
 export const covers = (planned: PlannedChange, difference: Difference): boolean =>
   [planned.change.before, planned.change.after].some(
     (settings) => settings !== null && coversKey(getKind(planned), settings, difference),
-  ) || listCreatedVolumes(planned).includes(difference.key);
+  ) ||
+  listCreatedVolumes(planned).includes(difference.key) ||
+  announcesNewOwner(planned, difference);
+
+/** Returns whether a change names a home directory whose files get a new owner or group, and only that differs. */
+function announcesNewOwner({ conn3x }: PlannedChange, { key, before, after }: Difference): boolean {
+  const withoutOwner = (state: string) => state.replace(/ \d+:\d+ /, " ");
+  const homes = (conn3x.besides ?? []).flatMap(
+    (text) => /^changes the (?:owner|group) of the files in the home directory (\/\S+)/.exec(text)?.[1] ?? [],
+  );
+  return (
+    withoutOwner(before) === withoutOwner(after) && homes.some((home) => `${key}/`.startsWith(`${home}/`))
+  );
+}
 
 const listCreatedVolumes = ({ conn3x }: PlannedChange): readonly string[] =>
   (conn3x.besides ?? []).flatMap(

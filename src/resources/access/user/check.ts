@@ -173,16 +173,17 @@ export function describeSideEffects(
   // List the groups that the user will leave, because the plan diff does not show them if `groups` was previously
   // unset.
   const { leaving } = diffUserGroups(planned, facts, changes);
+  const directory = home === undefined ? `the home directory ${user.home}` : "the home directory";
   return [
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),
     ...(uid === undefined
       ? []
       : [
-          `changes the owner of the files in the home directory to the new UID, but files elsewhere keep the UID ${user.uid}`,
+          `changes the owner of the files in ${directory} to the new UID, but files elsewhere keep the UID ${user.uid}`,
         ]),
     // usermod(8) does this for -g. The scripts for hosts without shadow-utils change only /etc/passwd.
     ...(hasNewGroup && facts.database.hasShadowUtils
-      ? [`changes the group of the files in the home directory that have the GID ${user.gid}`]
+      ? [`changes the group of the files in ${directory} that have the GID ${user.gid}`]
       : []),
     ...(home === undefined
       ? []
