@@ -12,6 +12,13 @@ import { fromPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 
+/** Starts the provider of one run, and closes it when the test ends. */
+function startProvider(): ReturnType<typeof createProvider> {
+  const provider = createProvider({ sessions: createSessionPool() });
+  onTestFinished(() => provider.close());
+  return provider;
+}
+
 export function adoptionSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
@@ -26,14 +33,13 @@ export function adoptionSuite(
     { tags },
     async (_, { type, prepare, settings, vanish, proof }) => {
       const { ssh, shell, makeRoot } = stage();
-      const provider = createProvider({ sessions: createSessionPool() });
-      onTestFinished(() => provider.close());
       const root = await makeRoot();
       expect(await shell(prepare?.(root) ?? "true")).toBe(0);
       const wanted = { ...settings(root), ssh };
-      const driver = createDriver(provider, type);
-      await driver.apply(undefined, wanted);
-      const plan = await driver.plan(undefined, wanted);
+      // The object must come from an earlier run. A step may create an entry again if its own run has edited the file.
+      await createDriver(startProvider(), type).apply(undefined, wanted);
+      const provider = startProvider();
+      const plan = await createDriver(provider, type).plan(undefined, wanted);
       expect(await shell(vanish!(root))).toBe(0);
       // Some proofs outlast the object: systemd lists a timer until it reloads its units.
       const isProven = async () => (await shell(proof?.(root) ?? "false")) === 0;
