@@ -28,6 +28,17 @@ describeLab("diagnostic codes of packages", () => {
     settings: 'name = "viewer"; path = "/bin/cat"; link = "/usr/bin/pager"',
     detail: 'is the link of the alternatives group "pager"',
   });
+  triggers("alternatives", "path-type-conflict", {
+    setUp: "touch /usr/local/bin/taken",
+    settings: 'name = "taken"; path = "/bin/cat"; link = "/usr/local/bin/taken"',
+    detail: "/usr/local/bin/taken is not a symbolic link",
+  });
+  triggers("alternatives", "link-change-blocked", {
+    settings: 'name = "late"; path = "/bin/cat"; link = "/usr/local/bin/late"',
+    phase: "apply",
+    beforeApply: "touch /usr/local/bin/late",
+    detail: "/usr/local/bin/late is not a symbolic link",
+  });
   triggers("alternatives", "file-not-found", {
     settings: 'name = "pager"; path = "/bin/mroe"; link = "/usr/bin/pager"',
     detail: "The program /bin/mroe does not exist",

@@ -15,11 +15,14 @@ import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import {
   type ApplyRequest,
+  at,
   type CheckRequest,
   type DeleteRequest,
   type Desired,
+  type Diagnostic,
   defineStep,
   definiteValue,
+  describePathConflict,
   didYouMean,
   errorAt,
   excerpt,
@@ -35,6 +38,7 @@ import {
   type Planned,
   type PreconditionRequest,
   type Problems,
+  pathConflictWarning,
   type ReadRequest,
   reportReadFailure,
   requireTrustedParents,
@@ -76,7 +80,7 @@ export const alternativesKind = defineStep({
   },
   preconditions: checkCandidate,
   plan: {
-    check: checkLinkIsFree,
+    check: (request) => [...(checkLinkIsFree(request) ?? []), ...warnAboutOccupiedLink(request)],
     sideEffects: ({ planned, changes, facts }) => ({
       text: listOldValues(changes, "path").flatMap((path) =>
         describeKeptCandidate(path, facts).map((kept) =>
@@ -147,6 +151,27 @@ function checkLinkIsFree({
   if (prior?.name !== linkOwner.name) return [error];
   // Changing the name deletes the old group only if the step registered its only alternative.
   return context?.createdPriorContainer && linkOwner.candidates.size === 1 ? [] : [markBlocking(error)];
+}
+
+/**
+ * Describes the first link of the group whose path holds another object. update-alternatives would only warn about that
+ * object if the link is new, and would overwrite the object if the link has moved.
+ */
+function describeOccupiedLink(
+  { link, followers }: Pick<Planned<AlternativesSettings>, "link" | "followers">,
+  { group, occupiedLinks }: AlternativesFacts,
+): string | undefined {
+  const links = [link ?? group?.link, ...knownEntries(followers).map(([follower]) => follower)];
+  const occupied = occupiedLinks.find((path) => links.includes(path));
+  return occupied === undefined ? undefined : `${excerpt(occupied)} is not a symbolic link`;
+}
+
+function warnAboutOccupiedLink({
+  planned,
+  facts,
+}: CheckRequest<AlternativesSettings, AlternativesFacts>): readonly Diagnostic[] {
+  const problem = describeOccupiedLink(planned, facts);
+  return problem === undefined ? [] : [{ ...pathConflictWarning(problem), attribute: at("link") }];
 }
 
 function checkCandidate({
@@ -245,10 +270,18 @@ function selectAlternative({
     .filter((old) => old !== path && group?.candidates.has(old))
     .map((old) => script`update-alternatives --remove ${name} ${old}`);
   if (install === undefined && group?.isManual && selected === path && unregister.length === 0) return [];
-  const link = desired.link ?? group!.link;
-  const links = [link, ...listFollowerLinks(desired)];
-  // Refuse if a regular file exists at one of the link paths. update-alternatives would either only warn (for a new
-  // link) or overwrite the file (for a moved link).
+  const problem = describeOccupiedLink(desired, facts);
+  if (problem !== undefined)
+    return [
+      {
+        do: "refuse",
+        code: "link-change-blocked",
+        summary: "Cannot create the link",
+        detail: describePathConflict(problem),
+      },
+    ];
+  const links = [desired.link ?? group!.link, ...listFollowerLinks(desired)];
+  // The script repeats the check, because a package step of the same run can install a file after the facts were read.
   const select = script`for link in ${links}; do
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done

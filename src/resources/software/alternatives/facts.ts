@@ -7,6 +7,7 @@ import {
   buildRecordsScript,
   definiteValue,
   type FactQuery,
+  knownEntries,
   type Planned,
   parseRecords,
   raw,
@@ -29,6 +30,8 @@ export interface AlternativesFacts {
   readonly isRegistered: boolean;
   /** Whether nothing exists at the configured path. */
   readonly isMissing: boolean;
+  /** The paths of the group's links at which a regular file or a directory exists. */
+  readonly occupiedLinks: readonly string[];
   /** The other group that the configured link belongs to. It is only read while the configured group does not exist. */
   readonly linkOwner: (AlternativesGroup & { readonly name: string }) | undefined;
   /**
@@ -38,14 +41,24 @@ export interface AlternativesFacts {
   readonly names: readonly string[];
 }
 
-export type AlternativesQueryKey = readonly [name: string, path: string, link: string];
+export type AlternativesQueryKey = readonly [
+  name: string,
+  path: string,
+  link: string,
+  ...followers: string[],
+];
 
 export const alternativesFacts: FactQuery<
   AlternativesFacts,
   AlternativesQueryKey,
   Planned<AlternativesSettings>
 > = {
-  subject: ({ name, path, link }) => [name, definiteValue(path) ?? "", definiteValue(link) ?? ""],
+  subject: ({ name, path, link, followers }) => [
+    name,
+    definiteValue(path) ?? "",
+    definiteValue(link) ?? "",
+    ...knownEntries(followers).map(([follower]) => follower),
+  ],
   buildScript: (subjects) =>
     buildRecordsScript(
       [
@@ -54,8 +67,10 @@ export const alternativesFacts: FactQuery<
             name,
             path,
             link,
+            ...followers
           ]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi
 [ -e ${path} ] || c3x_section missing
+c3x_occupied ${[link, ...followers]}
 c3x_link_owner ${name} ${link}`,
         ),
         script`c3x_programs update-alternatives
@@ -77,6 +92,7 @@ set --`,
         selected: record.has("linked") ? targets.shift() : undefined,
         isRegistered: group?.candidates.has(path) ?? false,
         isMissing: path !== "" && record.has("missing"),
+        occupiedLinks: record.all("occupied"),
         linkOwner: record.get("owner_group")
           ? { ...parseGroup(record.lines("owner_group")), name: record.get("owner") ?? "" }
           : undefined,
