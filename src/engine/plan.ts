@@ -2,6 +2,7 @@
 
 import type { DriftDescriptionsByAttribute } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { hideFileDiff } from "../revision/file-diff.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
@@ -158,11 +159,20 @@ export function narrowPlan(
     decision.reasons.length === 0 &&
     movedFrom === undefined &&
     !isChosen(address);
+  const selected = plan.changes.filter((change) => !isLeftOut(change));
   return {
     ...plan,
     isPartial: true,
     coverage,
-    changes: plan.changes.filter((change) => !isLeftOut(change)),
+    changes: coverage.steps.chosen < coverage.steps.all ? selected.map(hideQuotedLines) : selected,
     leftOut: plan.changes.filter(isLeftOut).map(({ unread: _, ...change }) => change),
   };
+}
+
+/** Hides the diffs that quote existing lines. An unselected step is not evaluated, and may have written a secret there. */
+function hideQuotedLines(change: PlannedChange): PlannedChange {
+  const fileDiffs = change.decision.fileDiffs?.map((diff) =>
+    diff.removedLines > 0 && diff.hidden === undefined ? hideFileDiff(diff, "sensitive") : diff,
+  );
+  return fileDiffs === undefined ? change : { ...change, decision: { ...change.decision, fileDiffs } };
 }
