@@ -44,12 +44,11 @@ import {
   requireTrustedParents,
   requireTrustedTrees,
   type Script,
-  type Stored,
   script,
 } from "../../framework/index.ts";
 import { type AlternativesFacts, alternativesFacts } from "./facts.ts";
 import type { AlternativesGroup } from "./group.ts";
-import { type AlternativesSettings, alternativesSettings } from "./schema.ts";
+import { type AlternativesSettings, alternativesSettings, listFollowerLinks } from "./schema.ts";
 
 export const alternativesKind = defineStep({
   name: "alternatives",
@@ -80,7 +79,7 @@ export const alternativesKind = defineStep({
   },
   preconditions: checkCandidate,
   plan: {
-    check: (request) => [...(checkLinkIsFree(request) ?? []), ...warnAboutOccupiedLink(request)],
+    check: (request) => [...checkLinkIsFree(request), ...warnAboutOccupiedLink(request)],
     sideEffects: ({ planned, changes, facts }) => ({
       text: listOldValues(changes, "path").flatMap((path) =>
         describeKeptCandidate(path, facts).map((kept) =>
@@ -108,7 +107,7 @@ function claimLinks({ name, path, link, followers }: Planned<AlternativesSetting
   const links = [
     { path: selection, ...(typeof path === "string" && { leadsTo: path }), setting: "path" },
     ...(typeof link === "string" ? [{ path: link, leadsTo: selection, setting: "link" }] : []),
-    ...knownEntries(followers).map(([follower]) => ({ path: follower, setting: "followers" })),
+    ...listFollowerLinks({ followers }).map((follower) => ({ path: follower, setting: "followers" })),
   ];
   return links.map((one) => ({ ...one, fileType: "link" }));
 }
@@ -140,7 +139,7 @@ function checkLinkIsFree({
   facts: { linkOwner },
   prior,
   context,
-}: CheckRequest<AlternativesSettings, AlternativesFacts>): Problems {
+}: CheckRequest<AlternativesSettings, AlternativesFacts>): readonly Diagnostic[] {
   if (linkOwner === undefined || linkOwner.link !== link) return [];
   const error = errorAt(
     "link",
@@ -161,7 +160,7 @@ function describeOccupiedLink(
   { link, followers }: Pick<Planned<AlternativesSettings>, "link" | "followers">,
   { group, occupiedLinks }: AlternativesFacts,
 ): string | undefined {
-  const links = [link ?? group?.link, ...knownEntries(followers).map(([follower]) => follower)];
+  const links = [link ?? group?.link, ...listFollowerLinks({ followers })];
   const occupied = occupiedLinks.find((path) => links.includes(path));
   return occupied === undefined ? undefined : `${excerpt(occupied)} is not a symbolic link`;
 }
@@ -249,11 +248,6 @@ function buildInstallArguments(
   ]);
   return [link, desired.name, path, String(priority), ...followerArguments];
 }
-
-const listFollowerLinks = ({
-  followers,
-}: Pick<Stored<AlternativesSettings>, "followers">): readonly string[] =>
-  knownEntries(followers).map(([link]) => link);
 
 function selectAlternative({
   desired,

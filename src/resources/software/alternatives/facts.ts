@@ -7,7 +7,6 @@ import {
   buildRecordsScript,
   definiteValue,
   type FactQuery,
-  knownEntries,
   type Planned,
   parseRecords,
   raw,
@@ -15,7 +14,7 @@ import {
   splitNonEmptyLines,
 } from "../../framework/index.ts";
 import { type AlternativesGroup, parseGroup } from "./group.ts";
-import type { AlternativesSettings } from "./schema.ts";
+import { type AlternativesSettings, listFollowerLinks } from "./schema.ts";
 import showGroupLibrary from "./show-group.sh";
 
 export interface AlternativesFacts {
@@ -57,7 +56,7 @@ export const alternativesFacts: FactQuery<
     name,
     definiteValue(path) ?? "",
     definiteValue(link) ?? "",
-    ...knownEntries(followers).map(([follower]) => follower),
+    ...listFollowerLinks({ followers }),
   ],
   buildScript: (subjects) =>
     buildRecordsScript(

@@ -3,9 +3,11 @@
 import {
   entries,
   hostPath,
+  knownEntries,
   matching,
   number,
   onRemove,
+  type Planned,
   string,
   stringMap,
   wholeNumber,
@@ -50,3 +52,9 @@ export const alternativesSettings = {
   }),
   on_remove: onRemove,
 };
+
+/** Returns the paths of the secondary links, as far as they are known. */
+export const listFollowerLinks = ({
+  followers,
+}: Pick<Planned<AlternativesSettings>, "followers">): readonly string[] =>
+  knownEntries(followers).map(([link]) => link);
