@@ -2,7 +2,6 @@
 
 import type { DriftDescriptionsByAttribute } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { hideFileDiff } from "../revision/file-diff.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { InstanceKey } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
@@ -64,6 +63,8 @@ export type SelectedStepAndHostCounts = Readonly<
 > & {
   /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
   readonly skipped?: readonly string[];
+  /** Whether an instance of a selected step is excluded on a selected host, which the counts do not show. */
+  readonly omitsInstances?: true;
 };
 
 /** The metadata that the state stores with an instance's object. */
@@ -159,20 +160,11 @@ export function narrowPlan(
     decision.reasons.length === 0 &&
     movedFrom === undefined &&
     !isChosen(address);
-  const selected = plan.changes.filter((change) => !isLeftOut(change));
   return {
     ...plan,
     isPartial: true,
     coverage,
-    changes: coverage.steps.chosen < coverage.steps.all ? selected.map(hideQuotedLines) : selected,
+    changes: plan.changes.filter((change) => !isLeftOut(change)),
     leftOut: plan.changes.filter(isLeftOut).map(({ unread: _, ...change }) => change),
   };
-}
-
-/** Hides the diffs that quote existing lines. An unselected step is not evaluated, and may have written a secret there. */
-function hideQuotedLines(change: PlannedChange): PlannedChange {
-  const fileDiffs = change.decision.fileDiffs?.map((diff) =>
-    diff.removedLines > 0 && diff.hidden === undefined ? hideFileDiff(diff, "sensitive") : diff,
-  );
-  return fileDiffs === undefined ? change : { ...change, decision: { ...change.decision, fileDiffs } };
 }

@@ -205,7 +205,7 @@ const createPlanSaver =
       configuration: configurationDigest(options.configuration),
       options: getOptionsToSave(options),
       planTime,
-      answers: responses(),
+      answers: responses(plan.coverage),
       fileDiffs: collectFileDiffs(plan),
     });
 

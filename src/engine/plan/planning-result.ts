@@ -132,6 +132,7 @@ export function assemblePlan(
       )
         .map((instance) => toChange(instance, { moves, refreshed }))
         .map((change) => withDependants(change, dependants)),
+      selection.coverage(),
     ),
     ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),

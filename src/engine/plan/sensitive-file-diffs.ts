@@ -11,7 +11,7 @@ import { containsAnyMark } from "../../values/marks.ts";
 import { isElements } from "../../values/nested-values.ts";
 import { fillPath } from "../../values/schema/attribute-flags.ts";
 import type { Value } from "../../values/value.ts";
-import type { PlannedChange } from "../plan.ts";
+import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
 
 /** The parts of a planned change that determine whether its diffs are shown. */
 export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "decision"> &
@@ -20,9 +20,17 @@ export type DiffedChange = Pick<PlannedChange, "type" | "before" | "after" | "de
 /**
  * Hides the diffs of each step that has a sensitive setting. If another step writes a sensitive value to the same file,
  * diffs that quote existing lines are hidden too. For example, adding a JSON member adds a comma to the previous line.
+ *
+ * @param coverage the selection of a partial run. An unselected step is not evaluated, so it might write a secret to any file.
  */
-export function hideSensitiveFileDiffs<C extends DiffedChange>(changes: readonly C[]): readonly C[] {
+export function hideSensitiveFileDiffs<C extends DiffedChange>(
+  changes: readonly C[],
+  coverage: SelectedStepAndHostCounts | undefined,
+): readonly C[] {
   if (changes.every(({ decision }) => decision.fileDiffs === undefined)) return changes;
+  const omitsSteps =
+    coverage !== undefined &&
+    (coverage.steps.chosen < coverage.steps.all || coverage.omitsInstances === true);
   const withSecrets = changes.filter((change) => listSecrets(change).length > 0);
   const filesWithSecrets = new Set(withSecrets.flatMap(listPaths));
   const linesByHost = new Map(
@@ -41,7 +49,8 @@ export function hideSensitiveFileDiffs<C extends DiffedChange>(changes: readonly
       const quoted = diff.hunks.flatMap(({ removed }) => removed).join("\n");
       const mayQuoteSecret =
         diff.removedLines > 0 &&
-        (filesWithSecrets.has(removeExtraSlashes(diff.path ?? "")) ||
+        (omitsSteps ||
+          filesWithSecrets.has(removeExtraSlashes(diff.path ?? "")) ||
           secretLines.some((line) => quoted.includes(line)));
       if (secrets.length === 0 && !mayQuoteSecret) return diff;
       const { path, ...hidden } = hideFileDiff(diff, "sensitive");

@@ -13,6 +13,7 @@ import type {
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { hideSensitiveFileDiffs } from "../plan/sensitive-file-diffs.ts";
+import type { Plan } from "../plan.ts";
 import {
   deserializeDecision,
   deserializeValue,
@@ -50,7 +51,7 @@ type ImportResponse = Awaited<ReturnType<Provider["importResource"]>>;
 
 export interface RecordingProvider {
   readonly provider: Provider;
-  responses(): readonly RecordedResponse[];
+  responses(coverage?: Plan["coverage"]): readonly RecordedResponse[];
 }
 
 /** Wraps a provider to record its responses to read, plan and import requests. */
@@ -80,12 +81,16 @@ export function createRecordingProvider(provider: Provider): RecordingProvider {
         return answer;
       },
     },
-    responses: () => withoutWriteOnlyLines(calls).map((one) => serializeCall(provider, one)),
+    responses: (coverage) =>
+      withoutWriteOnlyLines(calls, coverage).map((one) => serializeCall(provider, one)),
   };
 }
 
 /** Hides the diffs that could quote a file with write-only content, because that content must never be saved. */
-function withoutWriteOnlyLines(calls: readonly ProviderCall[]): readonly ProviderCall[] {
+function withoutWriteOnlyLines(
+  calls: readonly ProviderCall[],
+  coverage: Plan["coverage"],
+): readonly ProviderCall[] {
   const planned = calls
     .filter((one) => one.call === "plan")
     .map((one) => {
@@ -99,7 +104,7 @@ function withoutWriteOnlyLines(calls: readonly ProviderCall[]): readonly Provide
       };
     });
   const hidden = new Map<ProviderCall, ProviderCall>(
-    hideSensitiveFileDiffs(planned).map(({ one, decision }) => [
+    hideSensitiveFileDiffs(planned, coverage).map(({ one, decision }) => [
       one,
       { ...one, answer: { ...one.answer, decision } },
     ]),

@@ -177,10 +177,18 @@ function computeCoverage(seen: readonly SelectableInstance[]): SelectedStepAndHo
       new Set(some.flatMap((one) => nameOf(one) ?? [])).size;
     return { chosen: count(seen.filter(({ chosen }) => chosen)), all: count(seen) };
   };
+  const isStep = ({ candidate }: SelectableInstance) => candidate.role === "step" && !isFacts(candidate);
+  const steps = seen.filter(isStep);
+  const selected = steps.filter(({ chosen }) => chosen);
+  const selectedSteps = new Set(selected.map(({ candidate }) => candidate.address));
+  const selectedHosts = new Set(selected.map(({ subject }) => subject.host));
+  const omitsInstances = steps.some(
+    ({ chosen, candidate, subject }) =>
+      !chosen && selectedSteps.has(candidate.address) && selectedHosts.has(subject.host),
+  );
   return {
-    steps: share(({ candidate }) =>
-      candidate.role === "step" && !isFacts(candidate) ? candidate.address : undefined,
-    ),
+    ...(omitsInstances && { omitsInstances }),
+    steps: share((instance) => (isStep(instance) ? instance.candidate.address : undefined)),
     hosts: share(({ subject }) => subject.host),
   };
 }

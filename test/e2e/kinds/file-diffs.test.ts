@@ -2,9 +2,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import AdmZip from "adm-zip";
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { nullValue } from "../../../src/values/value.ts";
+import { findEngines } from "../../engines/engine.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createKindFixture } from "../kind-fixture.ts";
@@ -82,6 +84,29 @@ step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replace
     expect(text).not.toContain("hunter22");
     await run("plan -out=saved");
     expect(gunzipSync(readFileSync(join(directory, "saved"))).toString()).not.toContain("hunter22");
+  });
+
+  test.each([
+    ["-step", "embedded", "-step=other"],
+    ["-exclude of one instance", "embedded", '-exclude=conn3x_file.test__secret["web1/url"]'],
+    ...findEngines().map(({ program }) => ["-target", program, "-target=conn3x_replace.test__other"]),
+  ])("keeps an unselected secret out of a plan with %s (%s)", async (_, engine, selection) => {
+    await host().must("echo 'url=http://hunter22@db' >/srv/url.conf; chmod 640 /srv/url.conf");
+    const { run, directory } = createCircuitFixture(
+      lab,
+      `step "other" {\n replace {\n path = "/srv/url.conf"\n regexp = "http:"\n replacement = "https:"\n }\n}
+step "secret" {\n for_each = { url = "hunter22", spare = "unrelated" }\n file {\n path = "/srv/\${each.key}.conf"\n mode = "0640"\n secret_content = "url=https://\${each.value}@db\\n"\n }\n}\n`,
+    );
+    const text = await run(`plan ${selection} -engine=${engine} -out=saved`);
+    expect(text).toContain("1 line removed and 1 line added, not shown");
+    expect(text).not.toContain("hunter22");
+    // Another engine's plan file contains the configuration, so only the edited line shows a leak.
+    const saved = readFileSync(join(directory, "saved"));
+    const stored = engine === "embedded" ? gunzipSync(saved) : new AdmZip(saved).readAsText("conn3x.json");
+    expect(stored.toString()).toContain("removedLines");
+    expect(stored.toString()).not.toContain("http://hunter22");
+    await run(`apply -engine=${engine} saved`);
+    expect(await host().must("cat /srv/url.conf")).toBe("url=https://hunter22@db\n");
   });
 
   test("shows only the number of lines of a private file", async () => {

@@ -58,6 +58,7 @@ export interface PlanConversionInput {
   readonly log: ProviderSideChannel;
   readonly subjects: InstanceIdentityResolver;
   readonly mode: Plan["mode"];
+  readonly coverage?: Plan["coverage"];
   /** The configuration of the root module. */
   readonly configuration: Pick<Configuration, "variables">;
 }
@@ -100,7 +101,7 @@ export function buildPlan(json: Json, source: PlanConversionInput): Plan {
     ...readPlanTime(json),
     ...readDeferredReads(json),
     changes: withDependencies(
-      sortChanges(hideSensitiveFileDiffs(changes.map(withPrior)), source.configured, json),
+      sortChanges(hideSensitiveFileDiffs(changes.map(withPrior), source.coverage), source.configured, json),
       source.configured,
     ),
     outputs: Object.entries(objectAt(json, "output_changes")).map(([name, change]) =>

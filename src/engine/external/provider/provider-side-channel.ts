@@ -28,7 +28,7 @@ import {
   type DiffedChange,
   hideSensitiveFileDiffs,
 } from "../../plan/sensitive-file-diffs.ts";
-import type { PlannedChange } from "../../plan.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
 import {
   deserializeDecision,
   type SerializedPlannedAction,
@@ -113,7 +113,7 @@ export interface ProviderSideChannel {
   /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
   /** Returns the recorded data that must be stored in a saved plan file, as JSON-serialisable values. */
-  serialise(): SavedSideChannelData;
+  serialise(coverage?: Plan["coverage"]): SavedSideChannelData;
 }
 
 /**
@@ -177,9 +177,9 @@ export function createProviderLog(
   let planner: Provider | undefined;
   const diffed: DiffedChange[] = [];
   /** Serializes the decisions without the diffs that could quote write-only content, which must never be saved. */
-  const serializeEntries = () => {
+  const serializeEntries = (coverage: Plan["coverage"]) => {
     const hidden = new Map(
-      hideSensitiveFileDiffs(diffed).map(({ decision }, i) => [diffed[i]!.decision, decision]),
+      hideSensitiveFileDiffs(diffed, coverage).map(({ decision }, i) => [diffed[i]!.decision, decision]),
     );
     return [...entries].flatMap(([prior, found]) =>
       found.map(({ planned, decision }) => ({
@@ -302,8 +302,8 @@ export function createProviderLog(
     hideOutput: secrets.add,
     desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,
-    serialise: () => ({
-      decisions: serializeEntries(),
+    serialise: (coverage) => ({
+      decisions: serializeEntries(coverage),
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],

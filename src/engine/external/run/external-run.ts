@@ -116,7 +116,7 @@ async function planInSession(
     : {
         ...run,
         save: (path) =>
-          saveEnginePlan(file, path, { ...facts, log: log.serialise(), plugins: pluginChecksums() }),
+          saveEnginePlan(file, path, { ...facts, log: log.serialise(coverage), plugins: pluginChecksums() }),
       };
 }
 

@@ -212,6 +212,7 @@ export function convertEnginePlan(
     configured: loaded,
     configuration: loaded.configuration,
     mode: metadata.mode,
+    coverage: metadata.coverage,
     schema: providerSchema,
     log,
     subjects: createSubjectResolver(loaded.configuration),
