@@ -13,6 +13,7 @@ import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
+import { isHostListed } from "../../plan/stored/removal-reason.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
@@ -146,7 +147,7 @@ async function checkAndNarrowPlan(
   if (hasErrors(refusals)) return { refusals };
   const shared = keepSharedObjects({ ...fullPlan, changes }, log);
   const { plan: whole, errors } = applyExternalForecasts(
-    options.refresh ? handleGoneHosts(shared, loaded, log) : shared,
+    options.refresh ? handleGoneHosts(shared, loaded, log, (change) => isHostListed(loaded, change)) : shared,
     log,
     loaded,
   );

@@ -26,7 +26,7 @@ const removedHostDeletion = (
 
 function planGoneHosts(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedChange[]) {
   const log = createProviderLog();
-  const plan = handleGoneHosts(fakePlan(changes), loaded(onHostGone), log);
+  const plan = handleGoneHosts(fakePlan(changes), loaded(onHostGone), log, () => false);
   const kept = changes.map(({ type, before }) => log.keepReason(type, before));
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),

@@ -12,17 +12,21 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 /**
  * Adds a warning for each host that was removed from the configuration and is unreachable. If `on_host_gone` is set to
  * forget such hosts, their resources are removed from the state without being destroyed.
+ *
+ * @param isListed checks whether the host of a change is still in the configuration, so that it is only down
  */
 export function handleGoneHosts(
   plan: Plan,
   loaded: Pick<LoadedConfiguration, "circuits">,
   log: ProviderSideChannel,
+  isListed: (change: PlannedChange) => boolean,
 ): Plan {
   if (plan.mode !== "normal") return plan;
   const reported = new Map<string, Diagnostic>();
   const changes = plan.changes.map((change): PlannedChange => {
     const { host, unread, decision } = change;
     if (decision.keeps !== undefined || !isChangeOnGoneHost({ host, unread, decision })) return change;
+    if (isListed(change)) return change;
     const forgets = forgetsGoneHosts(loaded, change);
     reported.set(`${change.circuit} ${host}`, goneHostWarning(change, forgets));
     if (!forgets) return change;

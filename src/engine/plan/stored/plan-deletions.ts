@@ -13,7 +13,7 @@ import type { PlannerWorkingState } from "../planning-state.ts";
 import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./refresh.ts";
-import { instanceRemovalReason, resourceRemovalReason } from "./removal-reason.ts";
+import { instanceRemovalReason, isHostListed, resourceRemovalReason } from "./removal-reason.ts";
 import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./removed-blocks.ts";
 
 /**
@@ -97,7 +97,7 @@ function forgetIfRequested(
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
-  if (!planning.refresh || !isOnGoneHost(instance)) return instance;
+  if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
   const forgets = forgetsGoneHosts(loaded, instance.subject);
   problems.report(goneHostWarning(instance.subject, forgets));
   return forgets ? withKeptObject(instance, "host_gone") : instance;

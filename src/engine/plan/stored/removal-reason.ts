@@ -27,6 +27,15 @@ export function instanceRemovalReason(
   return { kind: isInCircuit === undefined && hasKey ? "removed" : "host_removed" };
 }
 
+/** Checks whether the host of an instance is known to be in the `hosts` of its circuit. */
+export const isHostListed = (
+  loaded: LoadedConfiguration,
+  { circuit, host }: Pick<InstanceIdentity, "circuit" | "host">,
+): boolean =>
+  circuit !== undefined &&
+  host !== undefined &&
+  getInventory(loaded).circuits.get(circuit)?.has(host) === true;
+
 /**
  * Determines why an instance is deleted whose resource is not in the configuration. Either the resource was removed, or
  * the key of an enclosing module instance was removed from the `for_each` of its call.
