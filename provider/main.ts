@@ -1,7 +1,9 @@
 /**
  * @module The program `terraform-provider-conn3x`, which OpenTofu and Terraform start.
  */
+import type { ApplyPhase } from "../src/core/index.ts";
 import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
+import { detectApplyPhase } from "./engine-command.ts";
 import { runProviderProcess } from "./process.ts";
 
 void runProviderProcess({
@@ -31,7 +33,13 @@ void runProviderProcess({
     keepHeapSmallWhileWaiting();
     // OpenTofu and Terraform start providers in the root module's directory, so load plug-ins from there.
     const { problems } = await loadPlugins(process.cwd(), process.env);
-    const provider = createProvider({ sessions: createSessionPool(), problems });
+    let phase: ApplyPhase | undefined;
+    const provider = createProvider({
+      sessions: createSessionPool(),
+      problems,
+      engine: "standalone",
+      isApplying: () => (phase ??= detectApplyPhase()),
+    });
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
     return withAdoptionWarnings(withSideEffectWarnings(checked));
   },

@@ -6,7 +6,8 @@ variable "user" {
 
 circuit "web" {
   # Host names must be known during planning. Addresses can be unknown until the apply.
-  hosts = { for name, machine in terraform_data.machine : name => { address = machine.output } }
+  # When a machine is replaced, its new host_id makes the plan configure it again.
+  hosts = { for name, machine in terraform_data.machine : name => { address = machine.output, host_id = machine.id } }
 
   # A new machine has an unknown host key and takes some time to boot.
   ssh {

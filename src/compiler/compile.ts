@@ -26,7 +26,7 @@ import { type DirectoryDeclarations, declareAll } from "./declare/collect-declar
 import type { KindRegistry } from "./declare/declaration.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
-import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-ssh-secrets.ts";
+import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
@@ -87,7 +87,6 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
   const circuits = compileCircuits(found, options, report);
-  const logins = mergeCircuitLogins(circuits.flatMap((lowered) => lowered.logins));
   const declared = mergeDeclarations(found, circuits, files, report);
   const reported = new Set(diagnostics.map(positionKey));
   const reportNew: DiagnosticCallback = (problem) => {
@@ -100,7 +99,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   checkTopLevelCalls([...declared.modules.values()], report);
   if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
   else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
-  const providers = withCircuitLogins(found.providers, logins, report);
+  const providerSettings = buildProviderSettings(circuits, declared);
+  const providers = withProviderSettings(found.providers, providerSettings, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);
   return {
     directory: options.directory,
@@ -113,7 +113,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     imports: found.imports,
     backend: selectBackend(found.backends, report),
     providers,
-    circuitLogins: logins,
+    providerSettings,
     diagnostics: sortByLocation(deduplicateDiagnostics(diagnostics), files),
     incomplete: incomplete || [...modules.values()].some((module) => module.incomplete),
     ...(gaps.length > 0 ? { gaps } : {}),

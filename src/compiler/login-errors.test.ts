@@ -131,11 +131,11 @@ testErrors("login errors", cases);
 
 describe("hosts that are decoded from a Conn3x resource", () => {
   it("compile without errors and produce no circuit_logins", () => {
-    const { circuitLogins, diagnostics } = compileText(
+    const { providerSettings, diagnostics } = compileText(
       `circuit "web" {\n  hosts = { a = jsondecode(conn3x_file.x.path) }\n  ${validStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     );
     expect(diagnostics).toEqual([]);
-    expect(circuitLogins).toBeUndefined();
+    expect(providerSettings).toEqual([]);
   });
 });
 

@@ -38,13 +38,12 @@ export interface Configuration {
   readonly analyzers: readonly AnalyzerBlock[];
   /** The backend that stores the state. If it is absent, the state is stored in a local file. */
   readonly backend?: BackendBlock | undefined;
-  /** The `provider "conn3x"` blocks, including the SSH secrets that the compiler has moved into them. */
+  /** The `provider "conn3x"` blocks, including the arguments that the compiler has added. */
   readonly providers: readonly Block[];
   /**
-   * The SSH secrets that the compiler moves into the provider configuration. It evaluates to a map with keys such as
-   * `web/web1`.
+   * The arguments that the compiler adds to the provider configuration, such as `circuit_logins` with the SSH secrets.
    */
-  readonly circuitLogins?: Expression | undefined;
+  readonly providerSettings: readonly Attribute[];
   /** The blocks that the embedded engine does not support, each with the reason. They require `-engine=tofu`. */
   readonly unsupportedBlocks: readonly { readonly block: Block; readonly reason: string }[];
   readonly diagnostics: readonly Diagnostic[];

@@ -8,11 +8,9 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
-import { getFields } from "../revision/proposed-new-state.ts";
 import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
-import { applyResource } from "./apply/apply-resource.ts";
 import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { createWriteGuard } from "./apply/write-guard.ts";
 import { createWrittenObjects } from "./apply/written-objects.ts";
@@ -22,19 +20,20 @@ import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
+import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
+import { refreshInstance } from "./login/refresh-instance.ts";
 import { recordPlannedMembers } from "./members/track-list-items.ts";
 import { recordPeer } from "./objects/object-peers.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
-import { planResource } from "./plan/plan-resource.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
-import type { ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
-import { createProviderSettings, type ProviderContext } from "./provider-context.ts";
+import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
+import type { ProviderContext } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
-import { readResource } from "./read/read-resource.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { decodePrivate } from "./stored/private-data.ts";
@@ -87,6 +86,10 @@ export interface ProviderOptions {
   readonly sharesOwnership?: boolean;
   /** See {@link ProviderContext.seesAllInstances}. Defaults to false. */
   readonly seesAllInstances?: boolean;
+  /** See {@link ProviderContext.engine}. Defaults to `embedded`. */
+  readonly engine?: ProviderContext["engine"];
+  /** See {@link ProviderContext.isApplying}. By default, it returns `no`. */
+  readonly isApplying?: () => ApplyPhase;
 }
 
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
@@ -99,6 +102,8 @@ export function createProvider({
   lacksSensitivePaths = false,
   sharesOwnership = false,
   seesAllInstances = false,
+  engine = "embedded",
+  isApplying = () => "no",
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -126,7 +131,10 @@ export function createProvider({
     writes: createWriteGuard(),
     restarts: createRestartTracker(),
     stopping: stopping.signal,
-    configured: { now: createProviderSettings(undefined, undefined) },
+    configured: { now: readProviderSettings(undefined, {}) },
+    engine,
+    isApplying,
+    run: { hasRefreshed: false, corrections: new Map() },
     failedSessions: new Set(),
     becomeChecked: new Set(),
   };
@@ -170,10 +178,11 @@ export function createProvider({
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config) {
-      const settings = getFields(config);
       secrets.register(providerBlock, config);
-      context.configured.now = createProviderSettings(settings?.get("ssh"), settings?.get("circuit_logins"));
-      return [];
+      context.configured.now = readProviderSettings(config, process.env);
+      context.run.hasRefreshed = false;
+      context.run.corrections.clear();
+      return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);
@@ -192,7 +201,7 @@ export function createProvider({
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      return maskSecrets(await readResource(context, request), requestSecrets);
+      return maskSecrets(await refreshInstance(context, request), requestSecrets);
     },
     async planResource(request) {
       const { schema } = getKind(request.type);
@@ -200,7 +209,7 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
-      const response = maskSecrets(await planResource(context, request), requestSecrets);
+      const response = maskSecrets(await planInstance(context, request), requestSecrets);
       const deferredErrors = response.deferredErrors?.map(({ error, ...conditions }) => ({
         error: secrets.hide([error], requestSecrets)[0]!,
         ...conditions,
@@ -225,7 +234,7 @@ export function createProvider({
     listDeliveredFiles: (type, planned) => listDeliveredFiles(context, getKind(type), planned),
     async applyResource(request) {
       const finish = prepareApply(request);
-      return finish(await applyResource(context, request));
+      return finish(await applyInstance(context, request));
     },
     stepBatches: {
       familyOf(type, planned) {

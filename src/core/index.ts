@@ -7,6 +7,7 @@
 export type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
+  ApplyPhase,
   ApplyRequest,
   ApplyResponse,
   DataSourceReadRequest,

@@ -14,9 +14,12 @@ import type { HostWriteGuard } from "./apply/write-guard.ts";
 import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
-import { type ProviderSshSettings, resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
+import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import type { PriorCorrection } from "./login/prior-correction.ts";
+import type { ProviderSettings } from "./login/provider-settings.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
+import type { ApplyPhase } from "./provider.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
@@ -78,19 +81,18 @@ export interface ProviderContext {
    */
   readonly generateRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
-  readonly configured: { now: ProviderConnectionSettings };
+  readonly configured: { now: ProviderSettings };
+  /** The caller: the embedded engine, an external engine that Conn3x runs, or an external engine on its own. */
+  readonly engine: "embedded" | "attached" | "standalone";
+  /** Checks whether an external engine that plans without a refresh is applying. */
+  readonly isApplying: () => ApplyPhase;
+  /** The progress of the current plan or apply. */
+  readonly run: {
+    hasRefreshed: boolean;
+    /** The corrections of prior states, keyed by the resource type and the prior state. */
+    readonly corrections: Map<string, PriorCorrection>;
+  };
 }
-
-/** The SSH connection settings from the provider configuration, and a cache of the sessions that use them. */
-export interface ProviderConnectionSettings extends ProviderSshSettings {
-  /** The session for each `ssh` block. It is cached because a run uses each block several times. */
-  readonly sessions: WeakMap<Value, Session>;
-}
-
-export const createProviderSettings = (
-  sshDefaults: Value | undefined,
-  circuitLogins: Value | undefined,
-): ProviderConnectionSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
 /**
  * An expected error that aborts the operation on a single resource instance. Its diagnostic is shown to the user

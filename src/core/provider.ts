@@ -23,6 +23,9 @@ export interface ProviderSchema {
   readonly dataSources: ReadonlyMap<string, ResourceSchema>;
 }
 
+/** Whether an external engine is applying a plan. The plugin protocol does not report this, so it can be uncertain. */
+export type ApplyPhase = "yes" | "possible" | "no";
+
 /** A request to read a data source. */
 export interface DataSourceReadRequest {
   readonly type: string;
@@ -118,6 +121,8 @@ export interface PlanRequest {
    * Whether more destroys may be planned after this one, so that the list of removals is incomplete. Defaults to false.
    */
   readonly mayFollow?: boolean;
+  /** Whether the configured machine lacks the prior object, so that an update creates it. Only the core sets this. */
+  readonly isMissing?: boolean;
 }
 
 /**
@@ -237,6 +242,8 @@ export interface ApplyRequest {
   readonly adopts?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
+  /** See {@link PlanRequest.isMissing}. */
+  readonly isMissing?: boolean;
   /** The parts of the prior object that an update or a removal must keep, because other instances declare them. */
   readonly shared?: SharedParts | undefined;
   /**

@@ -93,6 +93,8 @@ export interface InstancePlanInput {
   readonly sensitive?: readonly Path[];
   /** Whether the resource now targets a different host than the one recorded in its prior state. */
   readonly elsewhere?: boolean;
+  /** Whether the host's `host_id` has changed, which forces replacement. */
+  readonly hasNewHostId?: boolean;
   /** The edits to write-only settings, whose values are neither stored nor planned. */
   readonly writeOnlyEdits?: readonly PropertyChange[];
   /**
@@ -202,7 +204,12 @@ function decideExisting(
   });
   const unsettled = input.unsettled === true && kind.role === "step";
   const comparison = unsettled ? { ...compared, differs: true, touchesHost: true } : compared;
-  const forced = hasErrors(diagnostics) ? [] : findReplacementPaths(kind.schema, comparison, custom.forced);
+  const forced = hasErrors(diagnostics)
+    ? []
+    : findReplacementPaths(kind.schema, comparison, [
+        ...custom.forced,
+        ...(input.hasNewHostId ? [at("ssh", "host_id")] : []),
+      ]);
   const action = chooseAction(kind, input, applied, planned, comparison, forced);
   // If the instance's own edits and drift do not explain the action, the `changed` hook must have chosen it because a
   // dependency changed.

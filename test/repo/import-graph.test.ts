@@ -341,6 +341,7 @@ const readGate = "src/platform/files/read-regular.ts";
 
 /** These read standard input, system files or Conn3x's own files, or they do not run with `-untrusted`. */
 const ungatedReaders = [
+  "provider/engine-command.ts",
   "src/analyzers/loaders/typescript-hooks.ts",
   "src/cli/commands/fmt.ts",
   "src/cli/commands/state.ts",

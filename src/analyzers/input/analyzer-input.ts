@@ -93,8 +93,8 @@ export class AnalyzerInputBuilder {
     this.#context = { urnOf, declarations: collectDeclarations(configuration) };
     // Record the secrets in the SSH connection settings so that they are masked. Resources do not store them, but they
     // could still appear in the plan's variables.
-    const { circuitLogins } = configuration;
-    if (circuitLogins !== undefined) this.#redactor.redactByName("", evaluate(circuitLogins).value);
+    const logins = configuration.providerSettings.find(({ name }) => name === "circuit_logins");
+    if (logins !== undefined) this.#redactor.redactByName("", evaluate(logins.expression).value);
     for (const [name, written] of getProviderLogin(configuration))
       this.#redactor.redactByName(name, evaluate(written).value);
   }

@@ -106,6 +106,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   managed_contents: "another step manages a path inside it",
   not_empty: "the directory is not empty",
   host_gone: 'the host is unreachable and on_host_gone is "forget"',
+  host_replaced: "it is on the previous machine",
   forgotten: 'a "removed" block keeps it',
 };
 

@@ -3,8 +3,7 @@ import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { buildProviderBlock } from "../lower/provider-ssh-secrets.ts";
-import { buildAt } from "../lower/syntax-builder.ts";
+import { buildProviderBlock } from "../lower/provider-settings.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
@@ -44,10 +43,9 @@ const requiredProvidersBlock = `terraform {
 }
 `;
 
-function emitOverride({ circuitLogins }: Configuration): string {
-  if (circuitLogins === undefined) return requiredProvidersBlock;
-  const logins = buildAt(circuitLogins).attribute("circuit_logins", circuitLogins);
-  return `${requiredProvidersBlock}\n${formatText(printBody(wrapInBody(buildProviderBlock(logins))))}`;
+function emitOverride({ providerSettings }: Configuration): string {
+  if (providerSettings.length === 0) return requiredProvidersBlock;
+  return `${requiredProvidersBlock}\n${formatText(printBody(wrapInBody(buildProviderBlock(...providerSettings))))}`;
 }
 
 function emitFile(source: ParsedFile, configuration: Configuration): string {

@@ -23,11 +23,11 @@ export function emitJson(configuration: Configuration): ReadonlyMap<string, stri
   const source = getOverrideSource(configuration);
   if (source !== undefined) {
     const terraform = { required_providers: { conn3x: { source: providerSource } } };
-    const { circuitLogins } = configuration;
-    const provider =
-      circuitLogins === undefined
-        ? {}
-        : { provider: { conn3x: { circuit_logins: expressionToJson(circuitLogins) } } };
+    const settings = configuration.providerSettings.map(({ name, expression }) => [
+      name,
+      expressionToJson(expression),
+    ]);
+    const provider = settings.length === 0 ? {} : { provider: { conn3x: Object.fromEntries(settings) } };
     outputs.set(`${overrideFileName}.json`, withJsonHeader(source, { terraform, ...provider }));
   }
   return outputs;

@@ -100,8 +100,12 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
       byHost && (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
   );
   const own = new Set<StepOrHandler>(members);
+  // The provider needs the key to recognise a removed host. Without an entry, it would report that secrets are missing.
+  const isKeyOnly = circuit.fleet.onHostGone === "forget" && !inCircuit && !inHosts;
+  const build = buildAt(circuit.nameRange);
   return {
     entries: [
+      ...(isKeyOnly ? [build.object({ [circuit.name]: build.object({}) })] : []),
       ...(inCircuit ? [buildCircuitEntry(context)] : []),
       ...(inHosts ? [buildHostEntries(context, undefined)] : []),
       ...members.flatMap((member) => [
@@ -112,7 +116,7 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
     entry(member, _sources, scope, build) {
       const host = scope.hostName(build);
       if (member !== undefined && own.has(member)) return buildEntryName(circuit, host, member, build);
-      return inCircuit || inHosts ? buildEntryName(circuit, host, undefined, build) : undefined;
+      return inCircuit || inHosts || isKeyOnly ? buildEntryName(circuit, host, undefined, build) : undefined;
     },
     sharedEntry: (_sources, _scope, build) =>
       inCircuit ? build.string(formatEntryName({ circuit: circuit.name })) : undefined,

@@ -24,6 +24,7 @@ import {
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
+import { type CurrentHostSettings, describeCurrentHosts } from "../hosts/current-hosts.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
@@ -51,6 +52,8 @@ export interface CircuitCompileResult {
   readonly calls: readonly ModuleCall[];
   /** The SSH secrets to add to the provider's `circuit_logins` setting. Each expression evaluates to a map. */
   readonly logins: readonly Expression[];
+  /** The circuit's part of the provider's `circuit_files` and `circuit_hosts` settings. */
+  readonly current: CurrentHostSettings;
 }
 
 /** The information about the enclosing module that is needed to compile a `circuit` block. */
@@ -133,6 +136,7 @@ export function lowerCircuit(
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
     logins: secrets.entries,
+    current: describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule }),
     resources,
     calls,
   };

@@ -15,8 +15,16 @@ export const findEmbeddedOnlyFeatures = ({
   resources,
   removed,
   analyzers,
+  providerSettings,
 }: Configuration): readonly Diagnostic[] => [
-  ...circuits.flatMap(checkCircuit),
+  // The provider implements `on_host_gone` through its configuration, which only the root module can set.
+  ...circuits.flatMap((circuit) =>
+    checkCircuit(
+      providerSettings.some(({ name }) => name === "circuit_hosts")
+        ? { ...circuit, onHostGone: "fail" }
+        : circuit,
+    ),
+  ),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
   ...removed.flatMap(checkRemoved),

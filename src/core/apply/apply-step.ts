@@ -4,7 +4,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
+import { getHostIdentity, hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -25,11 +25,11 @@ import { recordPeer } from "../objects/object-peers.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
   encodePrivate,
-  isAnotherMachine,
   lastApplied,
   noPrivateData,
   type PrivateData,
@@ -114,11 +114,13 @@ export function createStepApply(
   };
 }
 
-/** Checks whether an existing instance is planned with a different host address. */
+/** Checks whether an existing instance may be on a machine that the refresh did not read. */
 export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
+  if (isCreate(request)) return false;
   return (
-    !isCreate(request) && hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
+    request.isMissing === true ||
+    hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
   );
 }
 
@@ -148,8 +150,7 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
     context.machines.getId(session),
     moved ? undefined : assertUnchangedSincePlan(context, kind, session, request),
   ]);
-  const recreate = moved && needsRecreation(privateDataAfterApply(kind, request), machine, found);
-  if (moved && !recreate) await assertUnchangedSincePlan(context, kind, session, request);
+  const recreate = moved && needsRecreation(work, machine, found);
   reportBegin(work, { found, machine, recreate, directories });
   const localRequest = dropPriorIfMoved(request, recreate);
   // A delivery and its later edits are one unconfirmed change, because the file may need the edits to allow the login.
@@ -265,7 +266,12 @@ function buildPrivateData(work: StepApplyContext, before: InitialHostState | und
   if (before === undefined) return planned;
   const { machine, recreate = false } = before;
   const found = work.context.deliveries.findOriginal(work) ?? before.found;
-  const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
+  const kept = recreate ? noPrivateData : planned;
+  const loginFiles = work.context.configured.now.loginFiles.findEntry(
+    getSshBlock(request.planned),
+    kept.loginFiles,
+  );
+  const data = { ...kept, machine: { ...kept.machine, ...machine }, loginFiles };
   // An update that leaves its object to another step moves on to an object with its own origin. If it was interrupted,
   // however, it may have created that object itself.
   const leavesObject = request.shared?.isWhole === true && planned.unsettled !== true;
@@ -366,18 +372,19 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): v
   onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
 }
 
-/**
- * Checks whether a host whose address has changed is a different machine, on which the object must be recreated. The
- * old and new machine IDs are compared. If either is unavailable, the machine is assumed to be different when the
- * object is missing.
- */
+/** Checks whether an instance that has moved must be created again, because the machine is new or lacks the object. */
 function needsRecreation(
-  data: PrivateData,
-  machine: string | undefined,
+  { kind, request }: StepApplyContext,
+  machine: MachineId | undefined,
   found: ReadResult<unknown>,
 ): boolean {
-  const isMachineUnknown = data.machine === undefined || machine === undefined;
-  return isAnotherMachine(data, machine) || (isMachineUnknown && found.state !== "present");
+  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const hasNewAddress = mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), data.readAt);
+  if (request.isMissing || isAnotherMachine(data.machine, machine, hasNewAddress)) return true;
+  const applied = plainObject(lastApplied(request.prior, data));
+  return found.state === "present"
+    ? !belongsToInstance(kind, found.facts, applied)
+    : found.state === "absent";
 }
 
 /**
@@ -403,6 +410,7 @@ function privateDataAfterApply(kind: AnyStepImplementation, request: ApplyReques
     unsettled: _unsettled,
     imported: _imported,
     readAt: _readAt,
+    unread: _unread,
     ...data
   } = decodePrivate(kind.schema, request.plannedPrivate);
   const planned = getFields(request.planned)!;

@@ -3,12 +3,13 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { isNull } from "../../values/value.ts";
 import { predictDirectories } from "../claims/missing-directories.ts";
 import type { DirectoryRecords } from "../stored/directory-records.ts";
+import type { MachineId } from "../stored/machine-id.ts";
 import { readBeforeApply, type StepApplyContext } from "./converge.ts";
 
 /** The facts that were read from the host before a step's operations run. */
 export interface InitialHostState {
   readonly found: ReadResult<unknown>;
-  readonly machine: string | undefined;
+  readonly machine: MachineId | undefined;
   /**
    * Whether the host's address now points to a different machine, so that the resource must be created from scratch.
    */

@@ -1,7 +1,7 @@
 /** @module Destroys a step's resource, which may delete the managed file, package or other object from the host. */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -27,8 +27,9 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
-import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
@@ -75,8 +76,9 @@ export async function removeStep(
       context.machines.getId(session),
       assertUnchangedSincePlan(context, kind, session, request),
     ]);
-    // The host's machine ID has changed, so this is a different machine and there is nothing to delete.
-    if (isAnotherMachine(data, machine)) return deletedResponse(request);
+    // A different machine has nothing that this instance created.
+    const hasNewAddress = mayBeClone(getSshBlock(request.prior), request.login, data.readAt);
+    if (isAnotherMachine(data.machine, machine, hasNewAddress)) return deletedResponse(request);
     const removal = { kind, prior, data, request, session };
     const concealed = concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate);
     const left = await withApplyLock(context, session, kind, prior, () =>

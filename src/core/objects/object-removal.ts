@@ -61,11 +61,12 @@ export function keepObject(
 export function getKeepReason(
   kind: AnyStepImplementation,
   prior: PlainObject,
-  { existedBefore, added = [] }: PrivateData,
+  { existedBefore, added = [], abandoned }: PrivateData,
 ): KeepOnHostReason | undefined {
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
+  if (abandoned !== undefined) return abandoned;
   if (prior.on_remove === "delete") return undefined;
   if (kind.keepsByDefault === true) return "default";
   return existedBefore === false || added.length > 0 ? undefined : "there_before";

@@ -4,7 +4,7 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { hasEndpointChanged } from "../../host/login/index.ts";
+import { hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
@@ -28,6 +28,7 @@ import { planInheritedDirectories, recordPlannedProvenance } from "../claims/pro
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, getPlanSchema, recordPlannedRestores } from "../later-edits/plan-edits.ts";
+import { withStoredPaths } from "../login/current-login.ts";
 import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues, lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
@@ -58,7 +59,7 @@ export async function planResource(context: ProviderContext, request: PlanReques
       ? new Map()
       : await inspectLocalFiles(kind, request.config);
     const data = decodePrivate(kind.schema, request.priorPrivate);
-    const own = await decideChange(context, kind, request, data, local);
+    const own = await decideIgnoringPaths(context, kind, request, data, local);
     const aspect = findInvalidatedAspect(context, kind, own);
     const decided = aspect
       ? asInvalidated(await decideChange(context, kind, { ...request, unsettled: true }, data, local), aspect)
@@ -264,10 +265,35 @@ function asInvalidated(outcome: PlannedValuesAndAction, aspect: InvalidatedAspec
   };
 }
 
+/** Decides on the change of an instance. New paths of the login's files are only stored together with another change. */
+async function decideIgnoringPaths(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  data: PrivateData,
+  local: LocalFiles,
+): Promise<PlannedValuesAndAction> {
+  const config = isNull(request.config) ? undefined : withStoredPaths(context, kind, request, data);
+  const outcome = config && (await decideChange(context, kind, { ...request, config }, data, local));
+  return outcome?.decision.action === "none" ? outcome : decideChange(context, kind, request, data, local);
+}
+
+/** Checks whether the apply may find another machine than the refresh, so that computed attributes are unknown. */
+const mayBeElsewhere = (prior: Value, config: Value, { readAt }: PrivateData): boolean =>
+  hasEndpointChanged(getSshBlock(prior), getSshBlock(config), readAt) ||
+  hasUnknownIdentity(getSshBlock(config));
+
 async function decideChange(
   { hashes }: ProviderContext,
   kind: Kind,
-  { config, prior, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
+  {
+    config,
+    prior,
+    unsettled = false,
+    dependencies = [],
+    sensitivePaths = [],
+    isMissing = false,
+  }: PlanRequest,
   data: PrivateData,
   local: LocalFiles,
 ): Promise<PlannedValuesAndAction> {
@@ -281,7 +307,8 @@ async function decideChange(
     lastApplied: applied,
     unsettled: unsettled || data.unsettled === true,
     imported: data.imported === true,
-    elsewhere: !isNull(prior) && hasEndpointChanged(getSshBlock(prior), getSshBlock(config), data.readAt),
+    elsewhere: !isNull(prior) && (isMissing || mayBeElsewhere(prior, config, data)),
+    hasNewHostId: data.abandoned === "host_replaced",
     ...(data.exact && { exact: data.exact }),
     dependencies,
     sensitive: sensitivePaths,

@@ -8,6 +8,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getHostIdentity } from "../../host/login/index.ts";
 import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { MachineId } from "../stored/machine-id.ts";
 
 /** The identities of the machines that a run connects to. */
 export interface MachineRegistry {
@@ -19,9 +20,11 @@ export interface MachineRegistry {
   register(session: Session): Promise<Diagnostic | undefined>;
   /**
    * Returns an ID that distinguishes the machine from others at the same address. A reinstalled machine has a new ID.
-   * @returns a keyed hash of the machine-id(5), which is confidential, or undefined if it is missing or cannot be read
+   * @returns undefined if the host cannot be read
    */
-  getId(session: Session): Promise<string | undefined>;
+  getId(session: Session): Promise<MachineId | undefined>;
+  /** Discards the cached identity, because the machine may be replaced before the session is used again. */
+  forget(session: Session): void;
   /**
    * Checks that the host is reachable by reading its machine ID. This is needed for steps that read nothing else, such
    * as a command without `unless` or `only_if`.
@@ -34,13 +37,12 @@ export interface MachineRegistry {
  * The script that prints a machine's identity. Clones of an image share its machine-id(5), and containers share the
  * kernel's boot ID, so the network namespace (namespaces(7)) is also needed.
  */
-const identityScript =
-  tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id; } 2>/dev/null
-n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"`);
+const identityScript = tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id
+k=; for n in ed25519 ecdsa rsa; do [ -n "$k" ] || read -r _ k _ <"/etc/ssh/ssh_host_$n""_key.pub"; done; } 2>/dev/null
+n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"; echo "host key $k"`);
 
 interface MachineIdentity {
-  /** The hash of `/etc/machine-id`, or undefined if the file is missing or uninitialised. */
-  readonly machine: string | undefined;
+  readonly machine: MachineId;
   /**
    * The boot ID and network namespace, which distinguish a machine from its clones. Undefined if the host does not
    * report them.
@@ -67,9 +69,9 @@ export function createMachineRegistry(): MachineRegistry {
     async register(session) {
       if (registered.has(session) || session.login.transport === "local") return undefined;
       registered.add(session);
-      const { machine = "", running } = (await tryGetIdentity(session)) ?? {};
+      const { machine, running } = (await tryGetIdentity(session)) ?? {};
       if (running === undefined) return undefined;
-      const key = `${machine} ${running}`;
+      const key = `${machine?.id ?? ""} ${running}`;
       const first = known.get(key);
       if (first === undefined) known.set(key, session);
       return first === undefined || isSameAddress(first, session)
@@ -77,6 +79,7 @@ export function createMachineRegistry(): MachineRegistry {
         : duplicateMachineWarning(first, session);
     },
     getId: async (session) => (await tryGetIdentity(session))?.machine,
+    forget: (session) => void identities.delete(session),
     async checkReachable(session) {
       try {
         await getIdentity(session);
@@ -90,10 +93,16 @@ export function createMachineRegistry(): MachineRegistry {
 async function queryIdentity(session: Session): Promise<MachineIdentity> {
   await new Promise<void>((resolve) => setImmediate(resolve));
   const { stdout } = await session.query(identityScript, { purpose: "identify the machine" });
-  const found = /^machine (.*),(.*),(.*)$/m.exec(stdout.toString("utf8"));
+  const output = stdout.toString("utf8");
+  const found = /^machine (.*),(.*),(.*)$/m.exec(output);
+  const hostKey = /^host key (\S+)$/m.exec(output)?.[1];
   const [, machine = "", boot = "", network = ""] = found ?? [];
   return {
-    machine: /^[\da-f]{32}$/.test(machine) ? hashMachineId(machine) : undefined,
+    machine: {
+      ...(/^[\da-f]{32}$/.test(machine) && { id: hashMachineId(machine) }),
+      // Every instance stores this hash, so it is kept short.
+      ...(hostKey !== undefined && { hostKey: hashMachineId(hostKey).slice(0, 12) }),
+    },
     running: boot === "" || network === "" ? undefined : `${boot} ${network}`,
   };
 }

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { getEndpoint, getHostIdentity } from "../../host/login/index.ts";
+import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { describeDifferences } from "../../resources/framework/drift-descriptions.ts";
@@ -31,10 +31,10 @@ import {
   toDiagnostic,
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
+import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned, encodePlanned, type PlannedPrivateData } from "../stored/planned-private-data.ts";
 import {
   decodePrivate,
-  isAnotherMachine,
   isReadablePrivate,
   lastApplied,
   type PrivateData,
@@ -55,13 +55,16 @@ export async function readResource(
   why: "refresh" | "again" = "refresh",
 ): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
-  if (kind.role === "action" || skipsRefresh(request.current)) return unchangedResponse(request);
+  if (kind.role === "action") return unchangedResponse(request);
+  const stored = getSshBlock(request.current);
+  if (compareHostIds(stored, request.login) === "different") return replacedMachineResponse(request, []);
+  if (skipsRefresh(request.current)) return unchangedResponse(request);
   try {
     const data = decodePrivate(kind.schema, request.private);
     // Look the object up by its last applied settings, because the stored settings may include drift from an earlier
     // refresh.
     const applied = lastApplied(request.current, data);
-    const session = getSession(context, request.login ?? getSshBlock(request.current));
+    const session = getSession(context, request.login ?? stored);
     if (why === "refresh") context.writes.startOver(getHostIdentity(session));
     if (why === "refresh") recordRefresh({ context, session, kind });
     const [found, warning, machine] = await Promise.all([
@@ -70,10 +73,12 @@ export async function readResource(
       context.machines.getId(session),
       context.machines.checkReachable(session),
     ]);
-    const { readAt: _, ...before } = data;
-    const known = { applied, data: { ...before, ...(machine && { machine }), ...getReadEndpoint(request) } };
-    const observed = isAnotherMachine(data, machine)
-      ? replacedMachineResponse(request, session)
+    const { readAt, unread: _, ...before } = data;
+    const loginFiles = context.configured.now.loginFiles.findEntry(request.login ?? stored, data.loginFiles);
+    const host = { machine: { ...data.machine, ...machine }, loginFiles, ...getReadEndpoint(request) };
+    const known = { applied, data: { ...before, ...host } };
+    const observed = isAnotherMachine(data.machine, machine, mayBeClone(stored, request.login, readAt))
+      ? replacedMachineResponse(request, [machineChangedWarning(session)])
       : await buildConcealedResponse(context, request, kind, { ...known, session }, found);
     // The state must not record an unconfirmed change. A rollback would restore a revoked key that nothing manages any more.
     const isTransient =
@@ -118,18 +123,23 @@ function readFailureDiagnostic(error: unknown): Diagnostic {
  * Returns the response for a host whose machine has been replaced. The object counts as missing, even if the new
  * machine has a similar one.
  */
-const replacedMachineResponse = ({ current }: ReadRequest, { login }: Session): ReadResponse => ({
+const replacedMachineResponse = (
+  { current }: ReadRequest,
+  diagnostics: readonly Diagnostic[],
+): ReadResponse => ({
   state: nullValue(current.type),
   private: new Uint8Array(),
   rebuilt: true,
-  diagnostics: [
-    warningDiagnostic(
-      "machine-changed",
-      "Host has been replaced or reinstalled",
-      `The /etc/machine-id of ${login.host} has changed since the last apply, so Conn3x treats it as a new machine. All objects will be created again, and commands and reboots will run again.`,
-    ),
-  ],
+  diagnostics,
 });
+
+/** Creates the warning for a host that is a different machine than at the last apply. */
+export const machineChangedWarning = ({ login }: Session): Diagnostic =>
+  warningDiagnostic(
+    "machine-changed",
+    "Host has been replaced or reinstalled",
+    `The /etc/machine-id of ${login.host} has changed since the last apply, so Conn3x treats it as a new machine. All objects will be created again, and commands and reboots will run again.`,
+  );
 
 /** Checks whether an instance is exempt from refresh, because it is skipped or has `drift { mode = "disabled" }`. */
 function skipsRefresh(stored: Value): boolean {

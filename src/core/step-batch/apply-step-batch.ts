@@ -12,6 +12,7 @@ import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import type { MachineId } from "../stored/machine-id.ts";
 import { type BatchedStep, decideMembers, selectCandidates } from "./batchable-steps.ts";
 import { applyAsPipeline, type BatchedStepOutcome } from "./pipeline.ts";
 import { applyAsTransaction } from "./transaction.ts";
@@ -61,7 +62,7 @@ async function applyLocked(steps: readonly StepApplyContext[], listener: StepBat
 async function reportOutcomes(
   members: readonly BatchedStep[],
   outcomes: AsyncIterable<BatchedStepOutcome>,
-  machine: string | undefined,
+  machine: MachineId | undefined,
   listener: StepBatchListener,
 ): Promise<void> {
   let i = 0;

@@ -24,7 +24,7 @@ const persistent: PrivateData = {
   existedBefore: false,
   added: ["key"],
   holderMade: true,
-  machine: "m1",
+  machine: { id: "m1" },
   readAt: "web1:22",
   secrets: new Map([["password", "hash"]]),
   exact: new Map([["path", "/a"]]),

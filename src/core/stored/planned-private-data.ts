@@ -50,6 +50,13 @@ export function encodePlanned(
   });
 }
 
+/** Returns encoded private data with some persistent fields replaced. */
+export const updatePrivate = (
+  schema: ResourceSchema,
+  bytes: Uint8Array,
+  fields: Partial<PrivateData>,
+): Uint8Array => encodePlanned(schema, { ...decodePrivate(schema, bytes), ...fields }, decodePlanned(bytes));
+
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
   const { creating, begun, replaced, shown } = decodePrivateField(bytes) ?? {};

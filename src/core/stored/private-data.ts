@@ -14,6 +14,7 @@ import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type DirectoryRecords, directoriesFromJson, directoriesToJson } from "./directory-records.ts";
 import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
+import type { MachineId } from "./machine-id.ts";
 
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
@@ -38,7 +39,13 @@ export interface PrivateData {
   /**
    * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
    */
-  readonly machine?: string;
+  readonly machine?: MachineId;
+  /** The entry of the provider's `circuit_files` that has the current paths of the login's files. */
+  readonly loginFiles?: string | undefined;
+  /** Whether the last refresh failed with the stored login. A plan then reads the object with a changed login. */
+  readonly unread?: boolean;
+  /** The reason why the planned destroy must not connect to the host. It is only set between a plan and its apply. */
+  readonly abandoned?: "host_gone" | "host_replaced";
   /**
    * The address and port used for the last refresh. Only set if the host's address has changed since the last apply.
    */
@@ -90,7 +97,11 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.unsettled === true) json.unsettled = true;
   if (data.imported === true) json.imported = true;
   if (data.claimed !== undefined && data.claimed.length > 0) json.claimed = [...data.claimed];
-  if (data.machine !== undefined) json.machine = data.machine;
+  if (data.machine?.id !== undefined) json.machine = data.machine.id;
+  if (data.machine?.hostKey !== undefined) json.host_key = data.machine.hostKey;
+  if (data.loginFiles !== undefined) json.login_files = data.loginFiles;
+  if (data.unread === true) json.unread = true;
+  if (data.abandoned !== undefined) json.abandoned = data.abandoned;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
@@ -134,11 +145,22 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
     ...(json.holder_made === true ? { holderMade: true } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
-    ...(typeof json.machine === "string" ? { machine: json.machine } : {}),
+    ...decodeHostFields(json),
     ...(isStringArray(json.added) ? { added: json.added } : {}),
     ...(isStringArray(json.parents) ? { parents: json.parents } : {}),
     ...(isStringArray(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),
+  };
+}
+
+function decodeHostFields(json: JsonObject): Partial<PrivateData> {
+  const { machine: id, host_key: hostKey, login_files: loginFiles, unread, abandoned } = json;
+  const machine = { ...(typeof id === "string" && { id }), ...(typeof hostKey === "string" && { hostKey }) };
+  return {
+    ...(Object.keys(machine).length > 0 && { machine }),
+    ...(typeof loginFiles === "string" && { loginFiles }),
+    ...(unread === true && { unread }),
+    ...((abandoned === "host_gone" || abandoned === "host_replaced") && { abandoned }),
   };
 }
 
@@ -185,10 +207,3 @@ export function rememberApplied(
   );
   return { ...data, applied: new Map(drifted) };
 }
-
-/**
- * Checks whether a host is now a different machine than the recorded one. Returns false if either machine ID is
- * unknown.
- */
-export const isAnotherMachine = ({ machine: before }: PrivateData, machine: string | undefined): boolean =>
-  before !== undefined && machine !== undefined && before !== machine;

@@ -93,6 +93,7 @@ const requestDelete = (
     sensitivePaths: existing!.marks.map(({ path }) => path),
     checked: true,
     shared,
+    ...(decision.keeps === "host_replaced" && { keepsObject: true }),
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });
 

@@ -74,6 +74,7 @@ function parseModule(name: string, text: string, modules: Readonly<Record<string
     analyzers: [],
     checks: declared("check", declareCheck),
     providers: of("provider"),
+    providerSettings: [],
     unsupportedBlocks: [],
     diagnostics,
     incomplete: false,

@@ -52,5 +52,14 @@ export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.
 
 // Merging of SSH settings, and identification of the host that they connect to.
 export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
+export { compareHostIds, hasUnknownIdentity, mayBeClone } from "./host-id.ts";
+export { allCircuitsKey, createGoneHostRules, type GoneHostRules } from "./gone-hosts.ts";
+export {
+  copyLoginFiles,
+  indexLoginFiles,
+  type LoginFiles,
+  loginFileSettings,
+  setSameFiles,
+} from "./login-files.ts";
 export { getHostIdentity } from "./endpoint.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";

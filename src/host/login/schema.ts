@@ -9,7 +9,7 @@ import {
   type Show,
   string,
 } from "../../values/schema/schema.ts";
-import { mapOf, stringType } from "../../values/type.ts";
+import { listOf, mapOf, stringType } from "../../values/type.ts";
 import { validateHostName, validateUserName } from "../shell/validate-host-and-user.ts";
 
 /** Validates a duration in seconds, which must not be negative. */
@@ -194,6 +194,12 @@ export const sshBlock: BlockSchema = {
       description: "The host name or IP address to connect to, or a `Host` alias from the `ssh_config` file.",
       check: validateAddress,
     }),
+    host_id: string({
+      optional: true,
+      hostEffect: false,
+      description:
+        "An identifier of the machine, such as its cloud instance ID. If the value changes or is known only after apply, the plan creates every object again and leaves the old machine alone. Adding or removing the setting does not change the host.",
+    }),
     ...loginSettings,
     // Unlike most SSH settings, this one can change which machine is managed, because another file may map the same
     // alias to a different address.
@@ -279,7 +285,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. Conn3x sets it when it compiles a circuit.",
+        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_gone`. Conn3x sets it when it compiles a circuit.",
     }),
   },
   blocks: { bastion: bastionBlock },
@@ -289,6 +295,26 @@ export const sshBlock: BlockSchema = {
 export const providerBlock: BlockSchema = {
   description: "The default settings for all resources.",
   attributes: {
+    strict_refresh: bool({
+      optional: true,
+      description:
+        "Whether a host or object that the refresh cannot read is an error instead of a warning. Defaults to the environment variable `CONN3X_STRICT_REFRESH`, and otherwise to false.",
+    }),
+    forget_hosts: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The addresses of hosts that no longer exist, each optionally followed by `:PORT`. If Conn3x cannot connect to such a host, destroying an instance only removes it from the state. The environment variable `CONN3X_FORGET_HOSTS` adds a comma-separated list of addresses.",
+    }),
+    circuit_files: ofType(mapOf(mapOf(stringType)), {
+      optional: true,
+      description:
+        "The current `private_key_file`, `certificate_file` and `known_hosts_file` of the circuits, keyed by `CIRCUIT` or `CIRCUIT/HOST`. Conn3x generates this map when it compiles circuits, so that the paths can differ between runs without updating the instances.",
+    }),
+    circuit_hosts: ofType(mapOf(mapOf(stringType)), {
+      optional: true,
+      description:
+        'The addresses of the current hosts of each circuit that sets `on_host_gone = "forget"`. Conn3x generates this map when it compiles circuits.',
+    }),
     circuit_logins: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       sensitive: true,

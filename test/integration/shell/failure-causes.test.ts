@@ -18,8 +18,9 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { performOperations } from "../../../src/core/apply/perform-operations.ts";
 import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
+import { readProviderSettings } from "../../../src/core/login/provider-settings.ts";
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
-import { createProviderSettings, toDiagnostic } from "../../../src/core/provider-context.ts";
+import { toDiagnostic } from "../../../src/core/provider-context.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
 import type { AnyStepImplementation } from "../../../src/core/read/step-facts.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
@@ -117,7 +118,7 @@ function withAdvice(diagnostic: Diagnostic): Diagnostic {
   // Only these fields of the request and the response are read.
   const request = { planned: login, login } as ApplyRequest;
   const response = { diagnostics: [diagnostic] } as Partial<ApplyResponse> as ApplyResponse;
-  return withBecomeAdvice(createProviderSettings(undefined, undefined), request, response).diagnostics[0]!;
+  return withBecomeAdvice(readProviderSettings(undefined, {}), request, response).diagnostics[0]!;
 }
 
 const advice = "set become = true";

@@ -164,7 +164,7 @@ export const connections: ExplanationTopic = {
       ],
       example: shell("conn3x run -limit=web1 -- hostname"),
       notes: [
-        "Conn3x cannot detect a replaced machine if the host has no `/etc/machine-id`, or if the new machine is a clone with the same machine ID.",
+        "Conn3x cannot detect a replaced machine if the host has no `/etc/machine-id`, or if the new machine is a clone with the same machine ID and the same address or host key. Set `host_id` for such hosts.",
       ],
     },
     {
@@ -198,8 +198,8 @@ export const connections: ExplanationTopic = {
         "You removed a host from `hosts`, so Conn3x plans to destroy the objects that it manages on that host. The apply will fail because the host is unreachable.",
       ],
       fix: [
-        "If the outage is temporary, apply when the host is reachable again. If the host no longer exists, remove each of its resource instances from the state with `conn3x state rm ADDRESS`.",
-        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. This feature is not available when you run OpenTofu or Terraform directly. To enable the feature, add this argument to the circuit:",
+        "If the outage is temporary, apply when the host is reachable again. If the host no longer exists, set the environment variable `CONN3X_FORGET_HOSTS` to its address and apply again.",
+        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. To enable the feature, add this argument to the circuit:",
       ],
       example: hcl('on_host_gone = "forget"'),
     },

@@ -81,12 +81,15 @@ export async function attachProvider(
   const plannedChanges = createPlannedChanges();
   const held = createConflictIndex();
   let checksConflicts = false;
+  let isApplying = false;
   const open = (): Provider => {
     const created = createProvider({
       sessions: shared,
       plannedChanges,
       lacksSensitivePaths: true,
       sharesOwnership: true,
+      engine: "attached",
+      isApplying: () => (isApplying ? "yes" : "no"),
     });
     const provider = withConflictChecks(created, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
@@ -114,6 +117,7 @@ export async function attachProvider(
         }
       },
       beginApply() {
+        isApplying = true;
         checksConflicts = log.hasUnknown();
       },
       async close() {

@@ -1,0 +1,88 @@
+/**
+ * @module Describes the current hosts of a circuit for the provider configuration. OpenTofu refreshes and destroys an
+ * instance without its configuration, so this is the provider's only source for new file paths and for removed hosts.
+ */
+
+import { entryNameSegments, loginFileSettings } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { isStaticExpression } from "../check/provider-dependency.ts";
+import type { SshDeclaration } from "../declare/declaration.ts";
+import { hostsLocalName } from "../generated-names.ts";
+import { createSecretScope } from "../lower/scope.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import type { SshSecretsContext } from "./secrets.ts";
+import { circuitHostTarget, resolveLoginSetting, type SshSettingSources } from "./ssh-block.ts";
+
+type CircuitContext = Omit<SshSecretsContext, "report">;
+
+/** The maps that one circuit adds to the provider configuration. */
+export interface CurrentHostSettings {
+  /** The maps for `circuit_files`, which have keys such as `web` and `web/web1`. */
+  readonly files: readonly Expression[];
+  /** The map for `circuit_hosts`. It is missing unless the circuit sets `on_host_gone = "forget"`. */
+  readonly addresses?: Expression;
+}
+
+/** Builds the maps of a circuit. Values that depend on a resource or a provider function are left out. */
+export function describeCurrentHosts(context: CircuitContext): CurrentHostSettings {
+  const { circuit, hosts, locals, isModule } = context;
+  if (isModule || circuit.isCalled || circuit.hosts === undefined) return { files: [] };
+  const build = buildAt(circuit.nameRange);
+  const hasStaticHosts = isStaticExpression(circuit.hosts, locals);
+  const paths = listPathExpressions(circuit.ssh);
+  const isShared = paths.every((path) => isStaticExpression(path, locals));
+  const differsByHost = !isShared || loginFileSettings.some((name) => hosts.settings.has(name));
+  const isPerHost =
+    differsByHost && hasStaticHosts && paths.every((path) => isStaticExpression(path, locals, ["host"]));
+  const files = [
+    ...(isShared && paths.length > 0
+      ? [build.object({ [circuit.name]: buildPaths(context, undefined) })]
+      : []),
+    ...(isPerHost ? [buildHostEntries(context)] : []),
+  ];
+  if (circuit.fleet.onHostGone !== "forget") return { files };
+  const addresses = build.forObject({
+    valueName: "host",
+    collection: build.path("local", hostsLocalName(circuit.name)),
+    key: build.path("host", "name"),
+    value: build.path("host", "address"),
+  });
+  return {
+    files,
+    addresses: build.object({ [circuit.name]: hasStaticHosts ? addresses : build.nullValue() }),
+  };
+}
+
+function listPathExpressions(ssh: SshDeclaration | undefined): readonly Expression[] {
+  if (ssh?.form !== "object") return loginFileSettings.flatMap((name) => ssh?.settings.get(name) ?? []);
+  return loginFileSettings.some((name) => ssh.attributes?.has(name) ?? true) ? [ssh.object] : [];
+}
+
+function buildHostEntries(context: CircuitContext): Expression {
+  const { circuit, hosts } = context;
+  const build = buildAt(circuit.nameRange);
+  const host = build.path("host");
+  return build.forObject({
+    valueName: "host",
+    collection: build.path("local", hostsLocalName(circuit.name)),
+    key: build.template(
+      ...entryNameSegments({ circuit: circuit.name, host: build.attributeOf(host, "name") }),
+    ),
+    value: buildPaths(
+      context,
+      circuitHostTarget(hosts, () => host),
+    ),
+  });
+}
+
+function buildPaths({ circuit }: CircuitContext, host: SshSettingSources["host"]): Expression {
+  const build = buildAt(circuit.ssh?.range ?? circuit.nameRange);
+  const scope = createSecretScope({ circuit, where: "the circuit" }, false);
+  const sources = { member: undefined, host, circuit: circuit.ssh };
+  // Errors in these expressions are reported when the steps are compiled.
+  const paths = loginFileSettings.flatMap((name) => {
+    const path = resolveLoginSetting(name, sources, scope, build, () => undefined);
+    return path === undefined ? [] : [[name, path] as const];
+  });
+  return build.object(Object.fromEntries(paths));
+}

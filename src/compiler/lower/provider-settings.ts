@@ -1,0 +1,85 @@
+/**
+ * @module Adds arguments for the circuits to the provider configuration. They keep SSH secrets out of the state, and
+ * they describe the current hosts, which OpenTofu does not pass to a refresh or a destroy.
+ */
+
+import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { allCircuitsKey } from "../../host/login/index.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Configuration } from "../model.ts";
+import type { CircuitCompileResult } from "./circuit.ts";
+import { buildAt } from "./syntax-builder.ts";
+
+/** Builds the provider's `circuit_logins`, `circuit_files` and `circuit_hosts` arguments, omitting the empty ones. */
+export function buildProviderSettings(
+  circuits: readonly CircuitCompileResult[],
+  declared: Pick<Configuration, "resources" | "modules">,
+): readonly Attribute[] {
+  const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
+  const isEveryResourceCovered =
+    hosts.length > 0 &&
+    hosts.length === circuits.length &&
+    declared.resources.every(({ origin, type }) => origin !== undefined || !type.startsWith("conn3x_")) &&
+    declared.modules.size === circuits.flatMap(({ calls }) => calls).length;
+  return [
+    ...buildMergedMap(
+      "circuit_logins",
+      circuits.flatMap(({ logins }) => logins),
+    ),
+    ...buildMergedMap(
+      "circuit_files",
+      circuits.flatMap(({ current }) => current.files),
+    ),
+    ...buildMergedMap(
+      "circuit_hosts",
+      isEveryResourceCovered ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts,
+    ),
+  ];
+}
+
+function buildAllCircuits(origin: Expression): Expression {
+  const build = buildAt(origin);
+  return build.object({ [allCircuitsKey]: build.object({}) });
+}
+
+function buildMergedMap(name: string, maps: readonly Expression[]): readonly Attribute[] {
+  const [first, second] = maps;
+  if (first === undefined) return [];
+  const build = buildAt(first);
+  return [build.attribute(name, second === undefined ? first : build.call("merge", ...maps))];
+}
+
+/** Adds the generated arguments to the default provider block. Creates that block if necessary. */
+export function withProviderSettings(
+  providers: readonly Block[],
+  settings: readonly Attribute[],
+  report: DiagnosticCallback,
+): readonly Block[] {
+  if (settings.length === 0) return providers;
+  const main = providers.find((block) => !findAttribute(block, "alias"));
+  if (main === undefined) return [...providers, buildProviderBlock(...settings)];
+  for (const own of settings.flatMap(({ name }) => findAttribute(main, name) ?? [])) {
+    report(
+      errorDiagnostic(
+        "circuit-logins-conflict",
+        `Conflicting "${own.name}" setting`,
+        "Conn3x generates this setting from the circuits, which would overwrite the value that you set. Move the values to the circuit's ssh block or its hosts, and remove the setting from the provider block.",
+        { range: own.nameRange },
+      ),
+    );
+  }
+  const whole = { ...main, body: { ...main.body, items: [...main.body.items, ...settings] } };
+  return providers.map((block) => (block === main ? whole : block));
+}
+
+/** Builds a `provider "conn3x"` block with the given arguments. */
+export function buildProviderBlock(...items: readonly Attribute[]): Block {
+  const build = buildAt(items[0]!);
+  const block = build.block("provider", items);
+  const { file, start, end } = block;
+  return { ...block, labels: [{ value: "conn3x", quoted: true, file, start, end }] };
+}
+
+const findAttribute = ({ body }: Block, name: string): Attribute | undefined =>
+  body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);

@@ -1,0 +1,61 @@
+/** @module Removes the instances of a host that no longer exists from the state, without destroying their objects. */
+
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { HostError } from "../../host/ssh/index.ts";
+import type { Value } from "../../values/value.ts";
+import type { ApplyResponse } from "../provider.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+
+/**
+ * Checks whether an instance that is destroyed may be forgotten if its host is down. When Conn3x runs the engine, it
+ * applies `on_host_gone` itself, because it can tell why an instance is destroyed.
+ */
+export const mayForget = ({ configured, engine }: ProviderContext, ssh: Value | undefined): boolean =>
+  configured.now.goneHosts.isNamed(ssh) ||
+  (engine === "standalone" && configured.now.goneHosts.isRemoved(ssh));
+
+/**
+ * Checks whether the host of an instance that is being destroyed is gone.
+ * @returns the warning for the plan, or undefined if the instance must be destroyed on its host
+ */
+export async function findGoneHost(
+  context: ProviderContext,
+  ssh: Value | undefined,
+): Promise<Diagnostic | undefined> {
+  const session = mayForget(context, ssh) ? findSession(context, ssh) : undefined;
+  if (session === undefined) return undefined;
+  try {
+    await context.machines.checkReachable(session);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    const cause = context.configured.now.goneHosts.isNamed(ssh)
+      ? "forget_hosts or CONN3X_FORGET_HOSTS names it"
+      : 'on_host_gone = "forget" is set';
+    return warningDiagnostic(
+      "host-forgotten",
+      "Unreachable host will be removed from the state",
+      `Conn3x cannot connect to ${session.login.host}. Because ${cause}, the objects that this plan destroys will be removed from the state and left on the host.`,
+    );
+  }
+}
+
+/** Adds the ways to forget a host to the error of a destroy that could not connect to it. */
+export function withGoneHostAdvice(response: ApplyResponse): ApplyResponse {
+  const advise = (one: Diagnostic): Diagnostic =>
+    one.severity === "error" && connectionCodes.has(one.code)
+      ? { ...one, detail: `${one.detail}\n${goneHostAdvice}` }
+      : one;
+  return { ...response, diagnostics: response.diagnostics.map(advise) };
+}
+
+const connectionCodes: ReadonlySet<string> = new Set([
+  "host-unreachable",
+  "login-refused",
+  "host-key-changed",
+  "host-key-unknown",
+  "invalid-login-settings",
+]);
+
+const goneHostAdvice =
+  'A destroy logs in with the SSH settings of the last apply. If they no longer work, restore the step or host, apply the new settings, and then remove it again. If the host no longer exists, set on_host_gone = "forget" in its circuit, or set the environment variable CONN3X_FORGET_HOSTS to its address, and create a new plan.';

@@ -1,0 +1,86 @@
+/** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { compareHostIds } from "../../host/login/index.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { valueKey } from "../../values/value-lookup-key.ts";
+import { applyResource } from "../apply/apply-resource.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { planResource } from "../plan/plan-resource.ts";
+import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+import { extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+import { correctPrior } from "./correct-prior.ts";
+import { getCurrentLogin } from "./current-login.ts";
+import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
+
+/** Plans an instance against the machine that its configuration names. */
+export async function planInstance(context: ProviderContext, original: PlanRequest): Promise<PlanResponse> {
+  const { type, prior, config, priorPrivate } = original;
+  if (isNull(prior)) return planResource(context, original);
+  const login = original.login ?? getCurrentLogin(context, type, prior, priorPrivate);
+  const request = login === undefined ? original : { ...original, login };
+  if (isNull(config)) {
+    const warning = await findGoneHost(context, login ?? getSshBlock(prior));
+    if (warning === undefined) return planResource(context, request);
+    return withDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
+  }
+  if (compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different")
+    return planResource(context, abandon(context, request, "host_replaced"));
+  const correction = await correctPrior(context, request);
+  if (correction === undefined) return planResource(context, request);
+  context.run.corrections.set(toKey(type, prior), correction);
+  const { refreshed, isMissing, unverified, diagnostics } = correction;
+  const response = await planResource(context, {
+    ...request,
+    ...(refreshed && {
+      prior: refreshed.state,
+      priorPrivate: refreshed.private,
+      login: getSshBlock(config)!,
+    }),
+    ...(isMissing && { isMissing }),
+  });
+  return withDiagnostics(
+    unverified && response.decision.action === "none" ? [unverified] : diagnostics,
+    response,
+  );
+}
+
+/** Applies an instance with the corrections of its plan. A removal logs in with the current file paths. */
+export async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
+  const { type, prior, planned, plannedPrivate } = request;
+  if (isNull(prior) || context.engine === "embedded") return applyResource(context, request);
+  const { corrections } = context.run;
+  const { refreshed, isMissing } = (corrections.size > 0 && corrections.get(toKey(type, prior))) || {};
+  const login =
+    request.login ?? getCurrentLogin(context, type, prior, extractRemovedPrivateData(plannedPrivate));
+  const response = await applyResource(context, {
+    ...request,
+    ...(login && { login }),
+    ...(refreshed && { prior: refreshed.state }),
+    ...(isMissing && { isMissing }),
+  });
+  if (!isNull(planned)) return response;
+  // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
+  const session = findSession(context, login ?? getSshBlock(prior));
+  if (session !== undefined) context.machines.forget(session);
+  return context.engine === "standalone" ? withGoneHostAdvice(response) : response;
+}
+
+/** Records in the private data that the stored object must be left alone when its instance is destroyed. */
+function abandon(
+  { kinds }: ProviderContext,
+  request: PlanRequest,
+  abandoned: NonNullable<PrivateData["abandoned"]>,
+): PlanRequest {
+  const { schema } = kinds.get(request.type)!;
+  return { ...request, priorPrivate: updatePrivate(schema, request.priorPrivate, { abandoned }) };
+}
+
+const withDiagnostics = (first: readonly Diagnostic[], response: PlanResponse): PlanResponse => ({
+  ...response,
+  diagnostics: [...first, ...response.diagnostics],
+});
+
+const toKey = (type: string, prior: Value): string => `${type} ${valueKey(prior)}`;

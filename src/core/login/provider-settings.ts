@@ -1,0 +1,74 @@
+/** @module Reads the provider's configuration and the environment variables that extend it. */
+
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  createGoneHostRules,
+  type GoneHostRules,
+  indexLoginFiles,
+  type LoginFiles,
+} from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { toPlain } from "../../values/plain-data.ts";
+import type { Value } from "../../values/value.ts";
+import type { ProviderSshSettings } from "../hosts/resolve-ssh-settings.ts";
+
+/** The settings from the provider's configuration, and a cache of the sessions that use them. */
+export interface ProviderSettings extends ProviderSshSettings {
+  readonly loginFiles: LoginFiles;
+  readonly goneHosts: GoneHostRules;
+  /** Whether an object that the refresh cannot read is an error instead of a warning. */
+  readonly isRefreshStrict: boolean;
+  /** The session for each `ssh` block. It is cached because a run uses each block several times. */
+  readonly sessions: WeakMap<Value, Session>;
+}
+
+/**
+ * Reads the provider's settings. `strict_refresh` takes precedence over `CONN3X_STRICT_REFRESH`, and the hosts in
+ * `CONN3X_FORGET_HOSTS` are added to `forget_hosts`.
+ *
+ * @param config the value of the provider block, or undefined if the provider is not configured yet
+ */
+export function readProviderSettings(
+  config: Value | undefined,
+  environment: NodeJS.ProcessEnv,
+): ProviderSettings {
+  const fields = config && getFields(config);
+  const strict = fields?.get("strict_refresh")?.data;
+  const listed = fields?.has("forget_hosts") ? toPlain(fields.get("forget_hosts")!) : null;
+  const forgotten = [
+    ...(Array.isArray(listed) ? listed.filter((host) => typeof host === "string") : []),
+    ...(environment.CONN3X_FORGET_HOSTS?.split(/[\s,]+/) ?? []),
+  ];
+  return {
+    sshDefaults: fields?.get("ssh"),
+    circuitLogins: fields?.get("circuit_logins"),
+    loginFiles: indexLoginFiles(fields?.get("circuit_files")),
+    goneHosts: createGoneHostRules(fields?.get("circuit_hosts"), forgotten),
+    isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
+    sessions: new WeakMap(),
+  };
+}
+
+/** Reports an invalid `CONN3X_STRICT_REFRESH`. Ignoring a misspelt value would let a drift check pass silently. */
+export const checkProviderEnvironment = (environment: NodeJS.ProcessEnv): readonly Diagnostic[] =>
+  parseStrictRefresh(environment) === undefined
+    ? [
+        errorDiagnostic(
+          "invalid-value",
+          "Invalid value for CONN3X_STRICT_REFRESH",
+          'The environment variable must be "true", "false", "1" or "0".',
+        ),
+      ]
+    : [];
+
+const booleans: ReadonlyMap<string, boolean> = new Map([
+  ["", false],
+  ["0", false],
+  ["false", false],
+  ["1", true],
+  ["true", true],
+]);
+
+const parseStrictRefresh = ({ CONN3X_STRICT_REFRESH: value = "" }: NodeJS.ProcessEnv): boolean | undefined =>
+  booleans.get(value.toLowerCase());

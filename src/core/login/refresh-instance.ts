@@ -1,0 +1,65 @@
+/** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
+import type { ReadRequest, ReadResponse } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { readResource } from "../read/read-resource.ts";
+import { updatePrivate } from "../stored/planned-private-data.ts";
+import { getCurrentLogin } from "./current-login.ts";
+import { mayForget } from "./forget-gone-host.ts";
+
+/** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
+export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
+  context.run.hasRefreshed = true;
+  const response = await (request.login === undefined
+    ? readWithStoredLogin(context, request)
+    : readResource(context, request));
+  if (!response.unread) return response;
+  const isStored = request.login === undefined && context.engine !== "embedded";
+  const failed = response.diagnostics.find(isHostLevelDiagnostic);
+  const isStrict =
+    context.configured.now.isRefreshStrict && !(failed && mayForget(context, getSshBlock(request.current)));
+  const advice = isStored && failed !== undefined && failed.code !== "host-unreachable";
+  return {
+    ...response,
+    ...(isStored && {
+      private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
+    }),
+    diagnostics: response.diagnostics.map((one) =>
+      isStrict ? asStrictError(one, advice) : advice ? withDetail(one, storedLoginNote) : one,
+    ),
+  };
+}
+
+async function readWithStoredLogin(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
+  const login = getCurrentLogin(context, request.type, request.current, request.private);
+  if (login === undefined) return readResource(context, request);
+  const current = await readResource(context, { ...request, login });
+  if (!current.unread || current.diagnostics.some(({ code }) => code === "host-unreachable")) return current;
+  // The instance may have its own paths, which only happened to equal those of the circuit.
+  const stored = await readResource(context, request);
+  return stored.unread ? current : stored;
+}
+
+const storedLoginNote =
+  "A refresh logs in with the SSH settings of the last apply. If you have changed them, the plan reads the host with the new settings, and the apply stores them.";
+
+const withDetail = (diagnostic: Diagnostic, sentences: string): Diagnostic => ({
+  ...diagnostic,
+  detail: `${diagnostic.detail}\n${sentences}`,
+});
+
+/** Turns the warning about a failed read into an error. Settings that are known only after apply are not a failure. */
+function asStrictError(diagnostic: Diagnostic, usedStoredLogin: boolean): Diagnostic {
+  if (diagnostic.severity === "error" || diagnostic.code === "host-not-yet-known") return diagnostic;
+  const detail = diagnostic.detail.replace(/\nThe host was not read, .*$/, "");
+  const next = usedStoredLogin
+    ? " A refresh logs in with the SSH settings of the last apply. If you have changed them, apply once without strict refresh."
+    : "";
+  return withDetail(
+    { ...diagnostic, severity: "error", detail },
+    `This is an error because strict_refresh or CONN3X_STRICT_REFRESH is set.${next}`,
+  );
+}

@@ -1,0 +1,159 @@
+/** @module A configuration whose machines and logins change, and a common interface to every way of applying it. */
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, onTestFinished } from "vitest";
+import { type Engine, findEngines } from "../../engines/engine.ts";
+import { openWorkspace } from "../../engines/workspace.ts";
+import type { LabHost } from "../../support/lab/host.ts";
+
+const dist = join(import.meta.dirname, "../../../dist");
+
+/** One way to run a configuration. Without an engine, the embedded engine runs it. */
+export interface Runner {
+  readonly title: string;
+  readonly engine?: Engine;
+  /** Whether the engine runs directly, instead of through `conn3x -engine`. */
+  readonly isPlain?: boolean;
+}
+
+/** Lists the embedded engine, and each external engine both directly and through Conn3x. */
+export const listRunners = (): readonly Runner[] => [
+  { title: "the embedded engine" },
+  ...findEngines().flatMap((engine) => [
+    { title: `plain ${engine.name}`, engine, isPlain: true },
+    { title: `conn3x -engine=${engine.name}`, engine },
+  ]),
+];
+
+export interface RunOutcome {
+  readonly status: number;
+  /** Both output streams, with each run of white space replaced by one space. */
+  readonly output: string;
+}
+
+export interface Project {
+  readonly directory: string;
+  /** Writes the circuit `web` with the given arguments and the standard steps, and compiles it for a plain engine. */
+  configure(circuitArguments: string, options?: { steps?: string; resources?: string }): Promise<void>;
+  run(args: readonly string[], environment?: NodeJS.ProcessEnv): Promise<RunOutcome>;
+  plan(environment?: NodeJS.ProcessEnv): Promise<RunOutcome>;
+  /** Applies once, and requires that the apply succeeds and that the next plan is empty. */
+  converge(): Promise<RunOutcome>;
+}
+
+/** The steps that every scenario applies. The command and the handler record each of their runs on the host. */
+export const standardSteps = `
+  step "directory" {
+    directory { path = "/srv/app" }
+  }
+  step "account" {
+    user { name = "app" }
+    on_remove = "delete"
+  }
+  step "config" {
+    file {
+      path    = "/srv/app/config"
+      content = "workers = 4\\n"
+      mode    = "644"
+    }
+    notify = [handler.reload]
+  }
+  step "migrate" {
+    command { run = "echo migrated >>/srv/log" }
+  }
+  handler "reload" {
+    command { run = "test -f /srv/app/config && echo reloaded >>/srv/log" }
+  }
+`;
+
+/** The standard steps without the account. */
+export const stepsWithoutAccount = standardSteps.replace(/step "account" \{.*?\n {2}\}/s, "");
+
+/** Creates an empty project, which is deleted when the current test ends. */
+export function createProject({ engine, isPlain }: Runner): Project {
+  const directory = mkdtempSync(join(tmpdir(), "conn3x-changing-hosts-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const run: Project["run"] = async (args, environment = {}) => {
+    if (engine === undefined || !isPlain)
+      return runConn3x(directory, [...args, ...(engine ? [`-engine=${engine.program}`] : [])], environment);
+    const provider = { directory: join(dist, "provider") };
+    const workspace = openWorkspace({ engine, directory, files: {}, provider, environment });
+    const { status, stdout, stderr } = await workspace.run(
+      args[0] === "state" ? args : [...args, "-no-color"],
+    );
+    return { status, output: (stdout + stderr).replace(/\s+/g, " ") };
+  };
+  const plan: Project["plan"] = (environment) => run(["plan", "-detailed-exitcode"], environment);
+  return {
+    directory,
+    run,
+    plan,
+    async configure(circuitArguments, { steps = standardSteps, resources = "" } = {}) {
+      writeFileSync(join(directory, "main.circuit.hcl"), `circuit "web" {\n${circuitArguments}\n${steps}}\n`);
+      writeFileSync(join(directory, "resources.tf"), resources);
+      if (isPlain) expect(await runConn3x(directory, ["compile"], {})).toMatchObject({ status: 0 });
+    },
+    async converge() {
+      const applied = await run(["apply", "-auto-approve"]);
+      expect(applied.status, applied.output).toBe(0);
+      const next = await plan({ CONN3X_STRICT_REFRESH: "true" });
+      expect(next.status, next.output).toBe(0);
+      return applied;
+    },
+  };
+}
+
+function runConn3x(
+  cwd: string,
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Promise<RunOutcome> {
+  const child = spawn(process.execPath, [join(dist, "conn3x.cjs"), ...args], {
+    cwd,
+    env: { ...process.env, ...environment },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
+  return new Promise((resolve) =>
+    child.on("close", (status) => resolve({ status: status ?? 128, output: output.replace(/\s+/g, " ") })),
+  );
+}
+
+/** Reinstalls a host at the same address. It receives a new machine ID and keeps its host key. */
+export async function reinstall(host: LabHost): Promise<void> {
+  await host.reset();
+  await host.must(`rm /etc/machine-id && echo ${randomBytes(16).toString("hex")} >/etc/machine-id`);
+}
+
+/**
+ * Returns a resource that stands for a cloud machine. Its `output` is the address, and it is replaced if the image
+ * changes. Any image but the first waits for {@link replaceDuringApply}.
+ */
+export const machineResource = (image: number, address: string): string => `
+resource "terraform_data" "machine" {
+  input            = "${address}"
+  triggers_replace = ${image}
+  provisioner "local-exec" {
+    command = "${image === 1 ? "true" : "touch requested; until test -e replaced; do sleep 0.1; done"}"
+  }
+}
+`;
+
+/** Runs `replace` at the moment at which an apply creates {@link machineResource} again. */
+export async function replaceDuringApply<T>(
+  { directory }: Project,
+  apply: Promise<T>,
+  replace: () => Promise<void>,
+): Promise<T> {
+  let hasEnded = false;
+  const end = () => (hasEnded = true);
+  apply.then(end, end);
+  while (!hasEnded && !existsSync(join(directory, "requested"))) await sleep(50);
+  if (!hasEnded) await replace().finally(() => writeFileSync(join(directory, "replaced"), ""));
+  return apply;
+}
