@@ -96,17 +96,18 @@ async function importOne(
  * Returns a sentence that describes the import ID format of a resource type. Error messages include it because the `id`
  * in the state is not always a valid import ID.
  */
-function describeIdFormat({
-  name,
+function describeIdFormat(kind: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
+  return `For ${kind.name}, the part of the import ID after the host is ${describeImportIdentity(kind)}.`;
+}
+
+/** Describes the part of a resource type's import ID that follows the host, such as `NAME or USER/NAME`. */
+export const describeImportIdentity = ({
   id,
   importForm,
-}: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
-  const form =
-    importForm ??
-    id.from[0]?.toUpperCase() ??
-    "an arbitrary name, because each host has only one object of this type";
-  return `For ${name}, the part of the import ID after the host is ${form}.`;
-}
+}: Pick<StepKind<unknown>, "id" | "importForm">): string =>
+  importForm ??
+  id.from[0]?.toUpperCase() ??
+  "an arbitrary name, because each host has only one object of this type";
 
 /**
  * Parses an import ID into the path or name of the object and the `ssh` block for its host.
