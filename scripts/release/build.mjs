@@ -1,17 +1,25 @@
 /**
- * `npm run release [-- DIRECTORY]` builds the release files described in docs/guides/install.md from `dist/`, for the
- * platform of the running Node.js. It does not publish them.
+ * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
+ * does not publish them.
+ *
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [DIRECTORY]
+ *
+ * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
+ * provider's checksums with a GnuPG key.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { layOutMirror } from "../mirror.mjs";
+import { loadReference } from "../reference.mjs";
 import { bundledLicences, nodeLicence } from "./notices.mjs";
+import { signChecksums, writeProviderRelease } from "./provider.mjs";
+import { readRuntime } from "./runtime.mjs";
 
 const root = join(import.meta.dirname, "../..");
-const target = resolve(process.env.INIT_CWD ?? "", process.argv[2] ?? join(root, "release"));
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const release = `conn3x-${manifest.version}`;
 const forPlatform = `${release}-${process.platform}-${process.arch}`;
@@ -24,23 +32,51 @@ const completions = {
 const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 const script = (name) => readFileSync(join(import.meta.dirname, name), "utf8");
 
+// `npm run` changes to the package directory, but arguments are relative to the directory where npm was called.
+const resolveArgument = (path) => resolve(process.env.INIT_CWD ?? "", path);
+
 process.umask(0o022);
-mkdirSync(target, { recursive: true });
 const stage = mkdtempSync(join(tmpdir(), "conn3x-release-"));
+let target;
 try {
-  const tarball = await npmTarball();
+  const { values, positionals } = parseArgs({
+    options: { runtime: { type: "string", multiple: true }, sign: { type: "string" } },
+    allowPositionals: true,
+  });
+  target = resolveArgument(positionals[0] ?? join(root, "release"));
+  const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [readRuntime()];
+  const licences = await bundledLicences();
+  await providerForRegistries(runtimes, licences, values.sign);
+  const tarball = npmTarball(licences);
   const archive = archiveWithNode(tarball);
   await layOutMirror(join(stage, `${release}-mirror`));
   const names = [tarball, archive, singleFile(archive), compress(`${release}-mirror`)];
   const sums = names.map((name) => `${sha256(readFileSync(join(target, name)))}  ${name}\n`).join("");
   writeFileSync(join(target, "SHA256SUMS"), sums);
   process.stdout.write(sums);
+} catch (error) {
+  process.stderr.write(`Error: ${error.message}\n`);
+  process.exitCode = 1;
 } finally {
   rmSync(stage, { recursive: true });
 }
 
+/** Writes the provider's packages, checksums and documentation to their own directory. */
+async function providerForRegistries(runtimes, thirdPartyLicences, signingKey) {
+  const directory = join(target, `${release}-provider`);
+  // A signature or a zip from an earlier build would not match the new checksums.
+  rmSync(directory, { recursive: true, force: true });
+  const { version } = manifest;
+  const program = join(root, manifest.bin["terraform-provider-conn3x"]);
+  const checksums = writeProviderRelease({ directory, version, program, runtimes, thirdPartyLicences });
+  if (signingKey !== undefined) signChecksums(checksums, signingKey);
+  const { registryPages } = await loadReference("registry/registry-pages");
+  for (const [path, text] of registryPages()) write(join(directory, "docs", path), text);
+  process.stdout.write(readFileSync(checksums));
+}
+
 /** Builds the npm tarball from a copy without scripts. npm 10 always runs `prepare`, which would replace `dist/`. */
-async function npmTarball() {
+function npmTarball(licences) {
   const directory = join(stage, "package");
   const filter = (path) => !/\.cache(\.\d+)?$/.test(path);
   for (const name of manifest.files.filter((pattern) => !pattern.startsWith("!")))
@@ -49,7 +85,7 @@ async function npmTarball() {
     join(directory, "package.json"),
     JSON.stringify({ ...manifest, scripts: undefined, devDependencies: undefined }, undefined, 2),
   );
-  write(join(directory, "dist/THIRD-PARTY-LICENSES"), await bundledLicences());
+  write(join(directory, "dist/THIRD-PARTY-LICENSES"), licences);
   execFileSync("npm", ["pack", "--loglevel=error", "--pack-destination", target], { cwd: directory });
   return `${release}.tgz`;
 }

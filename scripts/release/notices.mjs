@@ -9,6 +9,7 @@ export async function bundledLicences() {
   const options = bundleOptions("");
   const entryPoints = [
     "src/cli/cli.ts",
+    "provider/main.ts",
     "src/analyzers/loaders/cel-library.ts",
     "src/analyzers/loaders/typescript-hooks.ts",
   ];

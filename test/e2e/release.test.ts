@@ -45,7 +45,13 @@ describe("a release", { tags: ["exhaustive"] }, () => {
 
     test("every file has a checksum", async () => {
       const { stdout } = await here("sha256sum -c SHA256SUMS");
-      expect(stdout.match(/: OK$/gm)).toHaveLength(readdirSync(directory).length - 1);
+      // The provider's directory has its own checksum file, which does not cover the documentation.
+      const provider = `conn3x-${manifest.version}-provider`;
+      const listChecked = (output: string) => output.match(/^.*(?=: OK$)/gm) ?? [];
+      expect([...listChecked(stdout), "SHA256SUMS", provider].sort()).toEqual(readdirSync(directory).sort());
+      const sums = `terraform-provider-conn3x_${manifest.version}_SHA256SUMS`;
+      const checked = listChecked((await here(`cd ${provider} && sha256sum -c ${sums}`)).stdout);
+      expect([...checked, sums, "docs"].sort()).toEqual(readdirSync(join(directory, provider)).sort());
     });
 
     test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {

@@ -1,0 +1,44 @@
+/** Reads the Node.js distributions that the provider's packages include. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { nodeLicence } from "./notices.mjs";
+
+/**
+ * The platforms by the start of an executable, in hexadecimal. ELF has `e_machine` at offset 18 (elf(5)), and Mach-O has
+ * `cputype` at offset 4 (mach-o/loader.h).
+ */
+const headers = {
+  linux_amd64: /^7f454c46.{28}3e00/,
+  linux_arm64: /^7f454c46.{28}b700/,
+  darwin_amd64: /^cffaedfe07000001/,
+  darwin_arm64: /^cffaedfe0c000001/,
+};
+
+/**
+ * Reads a Node.js binary and its licence. The platform comes from the binary's header, so a package cannot be mislabelled.
+ *
+ * @param {string} [directory] an extracted archive from nodejs.org. The default is the running Node.js.
+ * @throws if the distribution is incomplete, depends on a shared `libnode`, or is for an unsupported platform
+ */
+export function readRuntime(directory) {
+  const [program, licence] =
+    directory === undefined ? [process.execPath, nodeLicence()] : findDistributionFiles(directory);
+  const binary = readFileSync(program);
+  const platform = Object.keys(headers).find((name) => headers[name].test(binary.toString("hex", 0, 20)));
+  if (platform === undefined)
+    throw new Error(
+      `Unsupported runtime: ${program} is not an executable for one of ${Object.keys(headers).join(", ")}.`,
+    );
+  return { platform, binary, licence: readFileSync(licence) };
+}
+
+function findDistributionFiles(directory) {
+  const files = [join(directory, "bin/node"), join(directory, "LICENSE")];
+  const lib = join(directory, "lib");
+  const isShared = existsSync(lib) && readdirSync(lib).some((name) => name.startsWith("libnode."));
+  if (isShared || !files.every(existsSync))
+    throw new Error(
+      `Invalid runtime: ${directory} must contain a self-contained bin/node and a LICENSE file. Use an extracted archive from nodejs.org.`,
+    );
+  return files;
+}
