@@ -4,6 +4,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { providerAddress } from "../../provider/handshake.ts";
+import type { ProviderRegistry } from "../support/registry/provider-registry.ts";
 import type { Engine } from "./engine.ts";
 import type { PlanJson, StateJson } from "./json.ts";
 
@@ -12,12 +13,13 @@ export interface WorkspaceOptions {
   /** The contents of the initial files, by file name. */
   readonly files: Readonly<Record<string, string>>;
   /**
-   * The source of the provider: a directory that contains `terraform-provider-conn3x`, a mirror (which requires
-   * `init`), or the value of `TF_REATTACH_PROVIDERS`.
+   * The source of the provider: a directory that contains `terraform-provider-conn3x`, a mirror or a registry (which
+   * require `init`), or the value of `TF_REATTACH_PROVIDERS`.
    */
   readonly provider:
     | { readonly directory: string }
     | { readonly mirror: string }
+    | { readonly registry: ProviderRegistry }
     | { readonly reattach: string };
   readonly environment?: NodeJS.ProcessEnv;
   /** An existing directory to use, which is never removed. By default, a temporary directory is created. */
@@ -132,6 +134,7 @@ export function openWorkspace(options: WorkspaceOptions): Workspace {
  */
 function cliConfiguration({ provider }: WorkspaceOptions): string {
   if ("reattach" in provider) return "";
+  if ("registry" in provider) return provider.registry.impersonate(providerAddress.split("/")[0]!);
   if ("mirror" in provider) {
     const mirror = `filesystem_mirror {\n    path = ${JSON.stringify(provider.mirror)}\n  }`;
     return `provider_installation {\n  ${mirror}\n}\n`;
@@ -163,6 +166,7 @@ function engineEnvironment({ provider, environment }: WorkspaceOptions, cliFile:
     TF_INPUT: "0",
     CHECKPOINT_DISABLE: "1",
     ...("reattach" in provider ? { TF_REATTACH_PROVIDERS: provider.reattach } : {}),
+    ...("registry" in provider ? provider.registry.environment : {}),
     ...environment,
   };
 }

@@ -1,0 +1,100 @@
+/** Compares the registry documentation with the schemas that a real engine reads from the provider. */
+import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { registryPages } from "../../../src/cli/reference/registry/registry-pages.ts";
+import { findEngines, withTitles } from "../engine.ts";
+import { providerWorkspaces } from "../provider-workspaces.ts";
+
+interface BlockJson {
+  readonly attributes?: Record<
+    string,
+    Partial<Record<"required" | "optional" | "sensitive" | "write_only", true>>
+  >;
+  readonly block_types?: Record<string, { readonly block: BlockJson }>;
+}
+
+interface ProviderJson {
+  readonly provider: { readonly block: BlockJson };
+  readonly resource_schemas: Record<string, { readonly block: BlockJson }>;
+  readonly data_source_schemas: Record<string, { readonly block: BlockJson }>;
+  readonly functions: Record<string, unknown>;
+}
+
+const pages = registryPages();
+const open = providerWorkspaces();
+const getExample = (text: string): string => /^```terraform\n(.*?)^```$/ms.exec(text)?.[1] ?? "";
+const [requirements = ""] = /^terraform \{.*?^\}\n/ms.exec(getExample(pages.get("index.md")!)) ?? [];
+
+/** Lists the members of a block in the form `ssh.password Optional Sensitive`. */
+function listEngineMembers({ attributes = {}, block_types = {} }: BlockJson, prefix = ""): readonly string[] {
+  return [
+    ...Object.entries(attributes).map(
+      ([name, { required, optional, sensitive, write_only }]) =>
+        `${prefix}${name} ${required ? "Required" : optional ? "Optional" : "Read-Only"}${sensitive ? " Sensitive" : ""}${write_only ? " Write-only" : ""}`,
+    ),
+    ...Object.entries(block_types).flatMap(([name, { block }]) => [
+      `${prefix}${name} Optional`,
+      ...listEngineMembers(block, `${prefix}${name}.`),
+    ]),
+  ].sort();
+}
+
+/** Lists the members on a page in the same form as {@link listEngineMembers}. */
+function listPageMembers(text: string): readonly string[] {
+  let [prefix, group] = ["", ""];
+  const members: string[] = [];
+  for (const line of text.slice(text.indexOf("\n## Schema\n")).split("\n")) {
+    prefix = /^### Nested Schema for `(.+)`$/.exec(line)?.[1]?.concat(".") ?? prefix;
+    group = /^(?:### )?(Required|Optional|Read-Only):?$/.exec(line)?.[1] ?? group;
+    const [, name, traits = ""] = /^- `(\w+)` \((.+?)\)/.exec(line) ?? [];
+    if (name !== undefined) members.push([prefix + name, group, ...traits.split(", ").slice(1)].join(" "));
+  }
+  return members.sort();
+}
+
+test("every page has front matter, and links only to its own sections or to absolute URLs", () => {
+  for (const [path, text] of pages) {
+    expect(parse(/^---\n(.*?)\n---\n/s.exec(text)?.[1] ?? ""), path).toEqual({
+      page_title: expect.stringMatching(/conn3x/i),
+      description: expect.stringMatching(/\.$/),
+    });
+    for (const [, target = ""] of text.matchAll(/\]\((?!https:)([^)]+)\)/g))
+      expect(text, path).toContain(`<a id="${target.slice(1)}">`);
+  }
+});
+
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
+  test("the pages document every type, function and attribute of the provider", async () => {
+    const { stdout } = await open(engine, { "main.tf": requirements }).run(["providers", "schema", "-json"]);
+    const schema = Object.values<ProviderJson>(JSON.parse(stdout).provider_schemas)[0]!;
+    const inFolder = (folder: string, types: ProviderJson["resource_schemas"]) =>
+      Object.entries(types).map(
+        ([type, { block }]) => [`${folder}/${type.replace("conn3x_", "")}.md`, block] as const,
+      );
+    const blocks = new Map([
+      ["index.md", schema.provider.block],
+      ...inFolder("resources", schema.resource_schemas),
+      ...inFolder("data-sources", schema.data_source_schemas),
+    ]);
+    const functions = Object.keys(schema.functions).map((name) => `functions/${name}.md`);
+    expect([...pages.keys()].sort()).toEqual([...blocks.keys(), ...functions].sort());
+    for (const [path, block] of blocks)
+      expect(listPageMembers(pages.get(path)!), path).toEqual(listEngineMembers(block));
+  });
+
+  test("every example is valid and formatted, and uses the type of its page", async () => {
+    const files: Record<string, string> = { "main.tf": getExample(pages.get("index.md")!) };
+    for (const [path, text] of pages) {
+      if (path === "index.md") continue;
+      const name = path.slice(0, -".md".length);
+      expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));
+      files[`${name}/main.tf`] = `${requirements}\n${getExample(text).replace("~/.ssh/", "ssh/")}`;
+      files["main.tf"] += `\nmodule "${name.replace("/", "-")}" {\n  source = "./${name}"\n}\n`;
+    }
+    const workspace = open(engine, { ...files, "inventory/production": "[web]\nweb1\n", "ssh/config": "" });
+    for (const args of [["fmt", "-check", "-diff", "-recursive"], ["get"], ["validate"]]) {
+      const { status, stdout, stderr } = await workspace.run([...args, "-no-color"]);
+      expect(status, stdout + stderr).toBe(0);
+    }
+  });
+});
