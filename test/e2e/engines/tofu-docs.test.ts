@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
+import manifest from "../../../package.json" with { type: "json" };
 import { type Engine, findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { run } from "../../support/lab/run.ts";
@@ -14,7 +15,8 @@ const blocks = [...page.matchAll(/^```sh\n(?<text>.*?)^```$/gms)].map(({ groups 
 /** Creates a home directory with a copy of the Conn3x sources, a circuit, and a `bin` directory for the PATH. */
 function prepare(home: string, engine: Engine, circuit: string): void {
   const product = join(home, "conn3x");
-  for (const part of ["package.json", "tsconfig.json", "scripts", "src", "provider"])
+  const packaged = manifest.files.filter((pattern) => !pattern.includes("dist"));
+  for (const part of ["package.json", "tsconfig.json", "scripts", "src", "provider", ...packaged])
     cpSync(join(root, part), join(product, part), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(product, "node_modules"));
   mkdirSync(join(home, "bin"));
