@@ -35,7 +35,7 @@ output "skipped" {
 }
 END
 
-run() { env PATH="$work/empty" CHECKPOINT_DISABLE=1 "$engine" "$@"; }
+run() { env PATH="$work/empty" TF_CLI_CONFIG_FILE=/dev/null CHECKPOINT_DISABLE=1 "$engine" "$@"; }
 run init -no-color -plugin-dir=mirror
 run apply -no-color -auto-approve
 [ "$(run output -raw skipped)" = true ]
