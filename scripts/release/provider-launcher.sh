@@ -10,6 +10,6 @@ esac
 # The trap runs only if exec fails. Its message goes to stdout, because engines display a handshake line that they cannot parse.
 trap 'echo "Failed to start the Node.js runtime of the Conn3x provider. This package requires @REQUIREMENT@. On other systems, such as Alpine Linux, install Node.js and use conn3x-@VERSION@-mirror.tar.gz."' EXIT
 # Bash, which is /bin/sh on some systems, would skip the trap without this option.
-# shellcheck disable=SC3028,SC3044
+# shellcheck disable=SC3028,SC3044 # Only Bash runs shopt.
 [ -z "${BASH_VERSION-}" ] || shopt -s execfail
 exec "$conn3x_home/runtime/node" "$conn3x_home/provider.cjs" "$@"
