@@ -59,10 +59,10 @@ describe("findProgram", () => {
   });
 
   test("rejects an outdated version and reports the minimum version", () => {
-    const old = findProblem(writeFakeProgram("e", 'echo "OpenTofu v1.11.9"'));
+    const old = findProblem(writeFakeProgram("e", 'echo "OpenTofu v1.10.9"'));
     expect(old?.summary).toBe("OpenTofu is too old");
-    expect(old?.detail).toContain("1.11.9");
-    expect(old?.detail).toContain("OpenTofu 1.12 or later");
+    expect(old?.detail).toContain("1.10.9");
+    expect(old?.detail).toContain("OpenTofu 1.11 or later");
     expect(findProblem(writeFakeProgram("f", 'echo "Terraform v0.15.5"'))?.summary).toBe(
       "Terraform is too old",
     );

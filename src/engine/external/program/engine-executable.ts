@@ -17,7 +17,7 @@ export type EngineProductName = "OpenTofu" | "Terraform";
 
 /** The minimum major and minor version of each engine. These are the oldest releases that the tests cover. */
 const minimumVersions: Readonly<Record<EngineProductName, readonly [number, number]>> = {
-  OpenTofu: [1, 12],
+  OpenTofu: [1, 11],
   Terraform: [1, 11],
 };
 
