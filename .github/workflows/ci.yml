@@ -53,6 +53,7 @@ jobs:
           go-version-file: scripts/tofu/go.mod
           cache: false
 
+      # .ci/run installs actionlint, mdBook and the oldest supported OpenTofu (1.11) from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
