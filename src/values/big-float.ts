@@ -14,7 +14,7 @@ const decimal = /^([+-]?)(?:(\d+)(?:\.(\d*))?|\.(\d+))(?:[eE]([+-]?\d+))?$/;
 
 /**
  * An immutable number with the value `mantissa * 2^exponent`. The mantissa is odd or zero, and infinities have an
- * infinite exponent.
+ * infinite exponent. As in IEEE 754, zero has a sign: `-0` equals `0`, but is printed with its minus sign.
  */
 export class BigFloat {
   static readonly zero = new BigFloat(0n, 0, defaultPrecision);
@@ -27,8 +27,11 @@ export class BigFloat {
   readonly #exponent: number;
   /** The number of bits to which results are rounded. It also determines how many digits {@link toString} prints. */
   readonly #precision: number;
+  /** Whether the number is less than zero or is `-0`. */
+  readonly hasMinusSign: boolean;
 
-  private constructor(mantissa: bigint, exponent: number, precision: number) {
+  private constructor(mantissa: bigint, exponent: number, precision: number, hasMinusSign = mantissa < 0n) {
+    this.hasMinusSign = hasMinusSign;
     this.#mantissa = mantissa;
     this.#exponent = exponent;
     this.#precision = precision;
@@ -70,15 +73,16 @@ export class BigFloat {
     if (match === null) return undefined;
     const [, sign, whole = "", fraction = match[4] ?? "", , exponentText = "0"] = match;
     if (fraction === "" && match[5] === undefined && whole.length < 5) {
-      const small = Number(whole);
-      return BigFloat.of(sign === "-" ? -small : small);
+      return BigFloat.of(Number(whole)).#withSign(sign === "-");
     }
     const exponent = Number(exponentText) - fraction.length;
     if (Math.abs(exponent) > largestExponent) return undefined;
-    const digits = BigInt(whole + fraction) * (sign === "-" ? -1n : 1n);
-    return exponent >= 0
-      ? roundToPrecision(digits * 10n ** BigInt(exponent), 0, defaultPrecision)
-      : quotient(digits, 0, 10n ** BigInt(-exponent), 0, defaultPrecision);
+    const digits = BigInt(whole + fraction);
+    const magnitude =
+      exponent >= 0
+        ? roundToPrecision(digits * 10n ** BigInt(exponent), 0, defaultPrecision)
+        : quotient(digits, 0, 10n ** BigInt(-exponent), 0, defaultPrecision);
+    return magnitude.#withSign(sign === "-");
   }
 
   /**
@@ -92,7 +96,12 @@ export class BigFloat {
       return this.isFinite ? other : this;
     }
     const exponent = Math.min(this.#exponent, other.#exponent);
-    return roundToPrecision(this.#scaled(exponent) + other.#scaled(exponent), exponent, this.#common(other));
+    const sum = roundToPrecision(
+      this.#scaled(exponent) + other.#scaled(exponent),
+      exponent,
+      this.#common(other),
+    );
+    return this.hasMinusSign && other.hasMinusSign ? sum.#withSign(true) : sum;
   }
 
   /**
@@ -118,7 +127,7 @@ export class BigFloat {
       this.#mantissa * other.#mantissa,
       this.#exponent + other.#exponent,
       this.#common(other),
-    );
+    ).#withSign(this.hasMinusSign !== other.hasMinusSign);
   }
 
   /**
@@ -127,16 +136,23 @@ export class BigFloat {
    * @throws RangeError if both operands are zero or both are infinite
    */
   div(other: BigFloat): BigFloat {
+    const isNegative = this.hasMinusSign !== other.hasMinusSign;
     if (!this.isFinite) {
       if (!other.isFinite) throw notANumber();
-      return other.sign < 0 ? this.neg() : this;
+      return this.#withSign(isNegative);
     }
-    if (!other.isFinite) return BigFloat.zero;
+    if (!other.isFinite) return BigFloat.zero.#withSign(isNegative);
     if (other.sign === 0) {
       if (this.sign === 0) throw notANumber();
-      return this.sign > 0 ? BigFloat.infinity : BigFloat.negativeInfinity;
+      return BigFloat.infinity.#withSign(isNegative);
     }
-    return quotient(this.#mantissa, this.#exponent, other.#mantissa, other.#exponent, this.#common(other));
+    return quotient(
+      this.#mantissa,
+      this.#exponent,
+      other.#mantissa,
+      other.#exponent,
+      this.#common(other),
+    ).#withSign(isNegative);
   }
 
   /**
@@ -153,8 +169,7 @@ export class BigFloat {
   }
 
   neg(): BigFloat {
-    if (this.#mantissa === 0n) return this;
-    return new BigFloat(-this.#mantissa, this.#exponent, this.#precision);
+    return new BigFloat(-this.#mantissa, this.#exponent, this.#precision, !this.hasMinusSign);
   }
 
   /** Returns -1, 0 or 1 if this number is less than, equal to or greater than the other. */
@@ -185,7 +200,7 @@ export class BigFloat {
     return this.isFinite && this.#exponent >= 0;
   }
 
-  /** Converts this number to the nearest double. */
+  /** Converts this number to the nearest double. `-0` becomes 0, as it does when OpenTofu passes it to a provider. */
   toNumber(): number {
     if (!this.isFinite) return this.sign * Number.POSITIVE_INFINITY;
     if (this.#exponent >= 0) return Number(this.#scaled(0));
@@ -226,7 +241,7 @@ export class BigFloat {
     if (!this.isFinite) return this.sign > 0 ? "+Inf" : "-Inf";
     const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
     const text = formatMagnitude(size, this.#exponent, this.#precision);
-    return this.#mantissa < 0n ? `-${text}` : text;
+    return this.hasMinusSign ? `-${text}` : text;
   }
 
   /** Returns the exact decimal expansion, which is finite for every binary fraction. */
@@ -242,6 +257,10 @@ export class BigFloat {
   /** Returns the mantissa scaled to the given exponent, which must not exceed this number's exponent. */
   #scaled(exponent: number): bigint {
     return this.#mantissa << BigInt(this.#exponent - exponent);
+  }
+
+  #withSign(hasMinusSign: boolean): BigFloat {
+    return this.hasMinusSign === hasMinusSign ? this : this.neg();
   }
 
   #common(other: BigFloat): number {

@@ -16,7 +16,7 @@ function serialize({ data }: Value): string {
   if (data === null || typeof data === "boolean") return String(data);
   if (typeof data === "string") return JSON.stringify(data);
   if (data instanceof Unknown) return "?";
-  if (data instanceof BigFloat) return data.toString();
+  if (data instanceof BigFloat) return data.sign === 0 ? "0" : data.toString();
   if (isElements(data)) return `[${data.map(serialize).join()}]`;
   if (!isEntries(data)) return "";
   const entries = [...data].sort(([a], [b]) => (a < b ? -1 : 1));

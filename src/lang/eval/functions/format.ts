@@ -128,7 +128,7 @@ function formatDefault(verb: FormatVerb, argument: Value): string | FunctionErro
   const { data } = argument;
   if (!verb.flags.includes("#")) {
     if (typeof data === "string") return padToWidth(verb, truncateToPrecision(verb, data));
-    if (data instanceof BigFloat) return padToWidth(verb, addSign(verb, data, formatGeneral(data)));
+    if (data instanceof BigFloat) return padToWidth(verb, addSign(verb, formatGeneral(data)));
     if (typeof data === "boolean") return padToWidth(verb, String(data));
   }
   try {
@@ -142,14 +142,13 @@ function formatDefault(verb: FormatVerb, argument: Value): string | FunctionErro
 function formatNumber(verb: FormatVerb, number: BigFloat): string | FunctionError {
   const { letter, precision } = verb;
   const radix = { b: 2, d: 10, o: 8, x: 16, X: 16 }[letter];
-  if (radix === undefined)
-    return padToWidth(verb, addSign(verb, number, formatFloat(letter, number, precision)));
+  if (radix === undefined) return padToWidth(verb, addSign(verb, formatFloat(letter, number, precision)));
   if (!number.isInteger) return unsupportedValueError(verb, "an integer is required");
   const whole = number.toBigInt();
   const digits = (whole < 0n ? -whole : whole).toString(radix).padStart(precision ?? 0, "0");
   const prefix = verb.flags.includes("#") ? ({ b: "0b", o: "0", x: "0x", X: "0X" }[letter] ?? "") : "";
   const cased = letter === "X" ? digits.toUpperCase() : digits;
-  return padToWidth(verb, addSign(verb, number, `${whole < 0n ? "-" : ""}${prefix}${cased}`));
+  return padToWidth(verb, addSign(verb, `${whole < 0n ? "-" : ""}${prefix}${cased}`));
 }
 
 function formatFloat(letter: string, number: BigFloat, precision: number | undefined): string {
@@ -160,8 +159,8 @@ function formatFloat(letter: string, number: BigFloat, precision: number | undef
   return letter === lower ? output : output.toUpperCase();
 }
 
-function addSign({ flags }: FormatVerb, number: BigFloat, formatted: string): string {
-  if (number.sign < 0 || formatted.startsWith("+")) return formatted;
+function addSign({ flags }: FormatVerb, formatted: string): string {
+  if (/^[+-]/.test(formatted)) return formatted;
   return flags.includes("+") ? `+${formatted}` : flags.includes(" ") ? ` ${formatted}` : formatted;
 }
 

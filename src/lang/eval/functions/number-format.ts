@@ -15,7 +15,7 @@ function toDecimal(number: BigFloat, exact: boolean): DecimalDigits {
   const all = whole + fraction;
   const leading = /^0*/.exec(all)![0].length;
   const digits = stripTrailingZeros(all.slice(leading));
-  return { negative: number.sign < 0, digits, point: digits === "" ? 1 : whole.length - leading };
+  return { negative: number.hasMinusSign, digits, point: digits === "" ? 1 : whole.length - leading };
 }
 
 /** Rounds a decimal to `count` significant digits. Ties round to even. */

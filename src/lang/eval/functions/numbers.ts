@@ -16,6 +16,7 @@ import {
 
 /** Rounds a number to an integer, upwards if `direction` is 1 and downwards if it is -1. */
 function round(value: BigFloat, direction: 1 | -1): BigFloat {
+  if (value.sign === 0) return BigFloat.zero;
   if (!value.isFinite || value.isInteger) return value;
   const whole = BigFloat.of(value.toBigInt());
   return value.sign === direction ? whole.add(BigFloat.of(direction)) : whole;
@@ -56,6 +57,7 @@ function floatFunction(
 ): EagerFunction {
   return numberFunction(name, params, (a, b) => {
     const result = calculate(a!.toNumber(), b!.toNumber());
+    if (Object.is(result, -0)) return BigFloat.of(0, 53).neg();
     return Number.isNaN(result) ? functionError("the result is not a number") : BigFloat.of(result, 53);
   });
 }
@@ -68,7 +70,8 @@ const sum: EagerFunction = {
     if (!isCollection(list!))
       return functionError(`argument must be list, set, or tuple. Received ${list!.type.kind}`, 0);
     if (elements(list).length === 0) return functionError("cannot sum an empty list", 0);
-    let total = BigFloat.zero;
+    // Unlike 0, -0 leaves every number unchanged when it is added.
+    let total = BigFloat.zero.neg();
     for (const element of elements(list)) {
       const conversion = convert(element, numberType);
       if (isConversionError(conversion) || conversion.value.data === null) {
@@ -122,7 +125,7 @@ function parseDigits(digits: string, base: number): bigint | undefined {
 }
 
 export const numberFunctions: readonly EagerFunction[] = [
-  numberFunction("abs", ["num"], (value) => (value!.sign < 0 ? value!.neg() : value!)),
+  numberFunction("abs", ["num"], (value) => (value!.hasMinusSign ? value!.neg() : value!)),
   numberFunction("ceil", ["num"], (value) => round(value!, 1)),
   numberFunction("floor", ["num"], (value) => round(value!, -1)),
   numberFunction("signum", ["num"], (value) =>
