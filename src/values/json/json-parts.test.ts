@@ -46,7 +46,7 @@ test.each(['{"a": }', '{"a": 1', '{"a": [1', '{"a": "x', '{"a": {"b": 1}', '{"a"
 test("does not mistake a literal backslash before a letter for an escape sequence", () => {
   for (const input of ["\\b", "a\\\\f", "\b\f", "C:\\foo\\bar", "\\u0008"])
     expect(parseJson(text(input))).toBe(input);
-  expect(text("\b")).toBe('"\\u0008"');
+  expect(text("\b")).toBe('"\\b"');
 });
 
 test("returns the same result as parsing everything and removing the unselected members", () => {

@@ -168,13 +168,8 @@ function serialize(json: Json, style: JsonFormatOptions, newline: string): strin
 }
 
 function quoteString(text: string, { escapeHtml }: JsonFormatOptions): string {
-  // The pattern matches whole escape sequences, because an escaped backslash may be followed by a literal "b".
-  const plain = JSON.stringify(text).replace(/[\u2028\u2029]|\\./g, (found) => {
-    // Go writes the Unicode line and paragraph separators, backspace and form feed as numeric escapes.
-    if (found === "\\b") return "\\u0008";
-    if (found === "\\f") return "\\u000c";
-    return found.startsWith("\\") ? found : unicodeEscape(found);
-  });
+  // Go also escapes the Unicode line and paragraph separators.
+  const plain = JSON.stringify(text).replace(/[\u2028\u2029]/g, unicodeEscape);
   return escapeHtml ? plain.replace(/[<>&]/g, unicodeEscape) : plain;
 }
 

@@ -94,7 +94,7 @@ describe("jsonText", () => {
   });
 
   it("escapes as Go does", () => {
-    expect(jsonText("<a&b>\u2028\b", { escapeHtml: true })).toBe('"\\u003ca\\u0026b\\u003e\\u2028\\u0008"');
+    expect(jsonText("<a&b>\u2028\b", { escapeHtml: true })).toBe('"\\u003ca\\u0026b\\u003e\\u2028\\b"');
     expect(jsonText("<\n")).toBe('"<\\n"');
   });
 });
