@@ -161,18 +161,18 @@ function convertToMap({ type: got, data }: Value, element: Type): ConversionResu
     if (isConversionError(conversion)) return prependErrorStep({ key }, conversion);
     converted.push(conversion.value);
   }
-  const same = unifyElements(withTypedNulls(converted), () => resultElement(got, element));
+  const same = unifyElements(withInferredTypes(converted), () => resultElement(got, element));
   if (same === undefined) return { error: "all map elements must have the same type", path: [] };
   const map = new Map(entries.map(([key], i) => [key, same.values[i]!]));
   return { value: { type: mapOf(same.type), data: map } };
 }
 
 /**
- * Gives untyped nulls in a map the same type as the other elements. For example, the null in `{a = "x", b = null}`
- * becomes a null string.
+ * Gives the untyped nulls and unknown values in a map the same type as the other elements. For example, the null in
+ * `{a = "x", b = null}` becomes a null string.
  */
-function withTypedNulls(values: readonly Value[]): readonly Value[] {
-  const isOpen = ({ type, data }: Value): boolean => type.kind === "dynamic" && data === null;
+function withInferredTypes(values: readonly Value[]): readonly Value[] {
+  const isOpen = ({ type }: Value): boolean => type.kind === "dynamic";
   const typed = values.filter((value) => !isOpen(value));
   const type = typed[0]?.type;
   if (type === undefined || typed.length === values.length) return values;

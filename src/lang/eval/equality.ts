@@ -28,14 +28,22 @@ function union(a: ReadonlySet<ValueMark>, b: ReadonlySet<ValueMark>): ReadonlySe
 
 function compare(a: Value, b: Value): boolean | undefined {
   if (a.data === null || b.data === null) return compareWithNull(a, b);
+  if (a.data instanceof Unknown && b.data instanceof Unknown) return undefined;
   if (a.type.kind !== "dynamic" && b.type.kind !== "dynamic" && !canBeSameType(a.type, b.type)) return false;
   if (a.data instanceof Unknown || b.data instanceof Unknown) return compareUnknown(a, b);
-  if (!typeEquals(a.type, b.type))
-    return hasDynamic(a.type) || hasDynamic(b.type) ? compareParts(a, b) : false;
+  // Only an unknown value can still change its type. The type of a nested `null` stays different from that of a string.
+  if (!typeEquals(a.type, b.type)) return hasUnknownType(a) || hasUnknownType(b) ? undefined : false;
   if (a.type.kind === "set") {
     return isWhollyKnown(a) && isWhollyKnown(b) ? valuesEqual(a, b) : undefined;
   }
   return compareParts(a, b);
+}
+
+/** Checks whether a value is or contains an unknown value whose type is not fully determined. */
+function hasUnknownType({ type, data }: Value): boolean {
+  if (data instanceof Unknown) return hasDynamic(type);
+  if (isElements(data)) return data.some(hasUnknownType);
+  return isEntries(data) && [...data.values()].some(hasUnknownType);
 }
 
 function compareWithNull(a: Value, b: Value): boolean | undefined {

@@ -160,7 +160,10 @@ const transpose: EagerFunction = {
   call: ([map]) => {
     const transposed = new Map<string, Value[]>();
     for (const [key, list] of sortedEntries(entries(map))) {
-      for (const value of elements(list)) {
+      const path = `[${JSON.stringify(key)}]`;
+      if (list.data === null) return functionError(`cannot use null list for ${path}`, 0);
+      for (const [index, value] of elements(list).entries()) {
+        if (value.data === null) return functionError(`cannot use null string for ${path}[${index}]`, 0);
         transposed.set(stringArgument(value), [
           ...(transposed.get(stringArgument(value)) ?? []),
           stringValue(key),
