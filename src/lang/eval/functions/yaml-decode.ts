@@ -1,24 +1,15 @@
 /**
  * @module Decodes a YAML document to a value.
  *
- * Scalars are interpreted as in OpenTofu's YAML library. The YAML 1.1 booleans (`on`, `yes`, `n`) are recognised,
- * numbers with a leading zero are decimal, and timestamps become RFC 3339 strings. The same rules apply to keys, so the
- * key `on` becomes `true`.
+ * Keys are interpreted like all other scalars, so the key `on` becomes `true`.
  */
 import type { Node, Scalar } from "yaml";
 import { BigFloat } from "../../../values/big-float.ts";
 import { isElements, isEntries } from "../../../values/nested-values.ts";
-import { dynamicType } from "../../../values/type.ts";
-import {
-  boolValue,
-  nullValue,
-  numberValue,
-  objectValue,
-  stringValue,
-  tupleValue,
-  type Value,
-} from "../../../values/value.ts";
-import { type FunctionError, functionError } from "../function-definition.ts";
+import { dynamicType, stringType } from "../../../values/type.ts";
+import { nullValue, objectValue, stringValue, tupleValue, type Value } from "../../../values/value.ts";
+import { type FunctionError, functionError, isFunctionError } from "../function-definition.ts";
+import { resolveScalar } from "./yaml-scalar.ts";
 
 /** Loads the YAML library on first use, so that it does not slow down plans that do not need it. */
 const loadYaml = (): typeof import("yaml") => require("yaml");
@@ -37,6 +28,7 @@ export function decodeYaml(source: string): Value | FunctionError {
     lineCounter: lines,
     uniqueKeys: false,
     merge: false,
+    resolveKnownTags: false,
   });
   const documents = Array.isArray(parsed) ? parsed : [];
   const [document, second] = documents;
@@ -154,10 +146,6 @@ function keyText({ data }: Value): string {
   throw new UnsupportedYamlError("only strings are allowed as mapping keys");
 }
 
-const trueLiterals = new Set(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]);
-const falseLiterals = new Set(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]);
-const nullLiterals = new Set(["", "~", "null", "Null", "NULL"]);
-
 /**
  * Returns the text of a scalar. A block scalar at the end of the document keeps its final line feed only if the source
  * ends with one.
@@ -181,88 +169,14 @@ function rejectSurrogateEscapes({ type, range }: Scalar, { source }: YamlDecodeS
 
 function decodeScalar(scalar: Scalar, state: YamlDecodeState): Value {
   rejectSurrogateEscapes(scalar, state);
-  const source = scalarText(scalar, state);
-  switch (scalar.tag?.replace("tag:yaml.org,2002:", "!!")) {
-    case undefined:
-      return scalar.type === "PLAIN" || scalar.type === undefined
-        ? decodePlainScalar(source)
-        : stringValue(source);
-    case "!!str":
-      return stringValue(source);
-    case "!!binary":
-      return stringValue(source.replace(/\s/g, ""));
-    case "!!null":
-      return nullValue(dynamicType);
-    case "!!bool":
-    case "!!int":
-    case "!!float":
-    case "!!timestamp":
-      return decodeTaggedScalar(scalar, source);
-    default:
-      throw new UnsupportedYamlError(`unsupported tag ${JSON.stringify(scalar.tag)}`);
-  }
-}
-
-/**
- * Decodes a scalar with an explicit tag such as `!!bool`, `!!int` or `!!timestamp`. Throws if the text cannot be parsed
- * as anything other than a string. A quoted scalar is validated in the same way, but is returned as a string.
- */
-function decodeTaggedScalar({ tag = "", type }: Scalar, source: string): Value {
-  const kind = tag.replace("tag:yaml.org,2002:", "!!");
-  const isNumber = kind === "!!int" || kind === "!!float";
-  const value = (isNumber && parseTaggedInteger(source)) || decodePlainScalar(source);
-  const isTime = kind === "!!timestamp" && normalizeTimestamp(source) !== undefined;
-  if (typeof value.data === "string" && !isTime)
-    throw new UnsupportedYamlError(
-      `cannot parse ${JSON.stringify(source)} as ${tag.replace("!!", "tag:yaml.org,2002:")}`,
-    );
-  return type === "PLAIN" ? value : stringValue(source);
-}
-
-/** Parses the integer forms that are recognised only with an explicit tag, such as `1_000` and `0b11`. */
-function parseTaggedInteger(source: string): Value | undefined {
-  if (!/^[-+]?(?:0b[01_]+|\d[\d_]*)$/.test(source)) return undefined;
-  const digits = source.replaceAll("_", "");
-  const [, sign, bits] = /^([-+]?)0b([01]+)$/.exec(digits) ?? [];
-  if (bits === undefined) return numberValue(parsePlainNumber(digits)!);
-  const number = BigFloat.of(BigInt(`0b${bits}`));
-  return numberValue(sign === "-" ? number.neg() : number);
-}
-
-function decodePlainScalar(source: string): Value {
-  if (nullLiterals.has(source)) return nullValue(dynamicType);
-  if (trueLiterals.has(source)) return boolValue(true);
-  if (falseLiterals.has(source)) return boolValue(false);
-  if (/^[-+]?\.nan$/i.test(source)) throw new UnsupportedYamlError("floating point NaN is not supported");
-  const infinity = /^([-+]?)\.(?:inf|Inf|INF)$/.exec(source);
-  if (infinity !== null)
-    return numberValue(infinity[1] === "-" ? BigFloat.negativeInfinity : BigFloat.infinity);
-  const number = parsePlainNumber(source);
-  if (number !== undefined) return numberValue(number);
-  return stringValue(normalizeTimestamp(source) ?? source);
-}
-
-const timestamp =
-  /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](\d\d?):(\d\d?):(\d\d?)(?:\.\d+)?(Z|[+-]\d\d:\d\d))|(?: (\d\d?):(\d\d?):(\d\d?)(?:\.\d+)?))?$/;
-
-/**
- * Converts a YAML date or timestamp to RFC 3339 without fractional seconds. Returns undefined if the scalar is not a
- * valid timestamp.
- */
-function normalizeTimestamp(source: string): string | undefined {
-  const match = timestamp.exec(source);
-  if (match === null) return undefined;
-  const [, year, month, day, hour, minute, second, zone = "Z", plainHour, plainMinute, plainSecond] = match;
-  const two = (digits = "0"): string => digits.padStart(2, "0");
-  const time = [hour ?? plainHour, minute ?? plainMinute, second ?? plainSecond].map(two).join(":");
-  const local = `${year}-${two(month)}-${two(day)}T${time}`;
-  const date = new Date(`${local}Z`);
-  const exists = !Number.isNaN(date.getTime()) && date.toISOString().startsWith(local);
-  return exists ? local + zone : undefined;
-}
-
-function parsePlainNumber(source: string): BigFloat | undefined {
-  if (/^0[xX][0-9a-fA-F]+$|^0o[0-7]+$/.test(source)) return BigFloat.of(BigInt(source));
-  if (!/^[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/.test(source)) return undefined;
-  return BigFloat.parse(source.replace(/\.(?=$|[eE])/, ""));
+  const isQuoted = scalar.type === "QUOTE_SINGLE" || scalar.type === "QUOTE_DOUBLE";
+  const value = resolveScalar(
+    scalarText(scalar, state),
+    scalar.tag?.replace("!!", "tag:yaml.org,2002:"),
+    isQuoted,
+  );
+  if (isFunctionError(value)) throw new UnsupportedYamlError(value.error);
+  if (scalar.tag !== undefined || !scalar.type?.startsWith("BLOCK")) return value;
+  // OpenTofu interprets a block scalar and then converts it back to a string, so the text `on` becomes `"true"`.
+  return value.data === null ? nullValue(stringType) : stringValue(String(value.data));
 }
