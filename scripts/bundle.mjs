@@ -30,6 +30,13 @@ const separateCelBundle = {
     onResolve({ filter: /^\.\/cel-library\.ts$/ }, () => ({ path: "./conn3x-cel.cjs", external: true })),
 };
 
+/** Keeps the 500 kB of character tables in a separate bundle, so that only runs that use a legacy encoding load them. */
+const separateCharsetBundle = {
+  name: "charsets-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^iconv-lite$/ }, () => ({ path: "./conn3x-charsets.cjs", external: true })),
+};
+
 /**
  * Keeps the protobuf runtime out of the CLI's main bundle. Only runs with an external engine or with a plug-in program need it.
  * The provider and the libraries include it, because each of them is a single file.
@@ -78,7 +85,7 @@ export const bundleOptions = (version) => ({
   format: "cjs",
   external: ["*.node", "cpu-features"],
   define: { CONN3X_VERSION: JSON.stringify(version) },
-  plugins: [separateCelBundle, withoutProtoFiles, withPluginThread, esbuildShellText],
+  plugins: [separateCelBundle, separateCharsetBundle, withoutProtoFiles, withPluginThread, esbuildShellText],
   legalComments: "none",
   logLevel: "warning",
 });
@@ -165,6 +172,7 @@ export async function buildCli(directory, version) {
         "conn3x-typescript": "src/analyzers/loaders/typescript-hooks.ts",
         "conn3x-certificate": "src/platform/grpc/certificate.ts",
         "conn3x-cel": "src/analyzers/loaders/cel-library.ts",
+        "conn3x-charsets": "node_modules/iconv-lite/lib/index.js",
       },
       outdir: directory,
       outExtension: { ".js": ".cjs" },

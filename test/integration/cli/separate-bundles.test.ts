@@ -1,7 +1,7 @@
 /**
  * Commands that need no external engine and no plug-in program must not read the protobuf and X.509 libraries.
  */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -28,6 +28,18 @@ test.each([
   const definition = new RegExp(`\\b${className} ?= ?class\\b`);
   expect(definition.test(readBundle(name))).toBe(true);
   expect(definition.test(readBundle("conn3x-commands.cjs"))).toBe(false);
+});
+
+test("loads the character tables from their separate bundle", async () => {
+  expect(readBundle("conn3x-commands.cjs")).not.toContain("DBCSCodec");
+  const directory = join(cwd, "charsets");
+  mkdirSync(directory);
+  writeFileSync(
+    join(directory, "main.circuit.hcl"),
+    'output "a" { value = textencodebase64("日本", "Shift_JIS") }',
+  );
+  const { stdout } = await program.spawn(process.execPath, [program.file, "plan"], { cwd: directory });
+  expect(stdout).toContain('"k/qWew=="');
 });
 
 test.each(["version", "validate", "plan"])("%s works without the separate bundles", async (command) => {

@@ -5,15 +5,16 @@ import { type FunctionError, functionError } from "../function-definition.ts";
  * Parses CSV into records and skips empty lines. Returns an error if a quote is misplaced or the records differ in
  * their number of fields.
  */
-export function parseCsv(source: string): readonly (readonly string[])[] | FunctionError {
+export function parseCsv(text: string): readonly (readonly string[])[] | FunctionError {
+  // A carriage return is part of a field, except at the end of a line.
+  const source = text.replace(/\r(?=\n|$)/g, "");
   const records: string[][] = [];
-  const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;
+  const field = /(?:"((?:[^"]|"")*)"|([^",\n]*))(,|\n|$)/y;
   let record: string[] = [];
   let line = 1;
   for (let at = 0; at < source.length; ) {
-    const emptyLine = record.length === 0 ? /^\r?\n/.exec(source.slice(at, at + 2)) : null;
-    if (emptyLine !== null) {
-      at += emptyLine[0].length;
+    if (record.length === 0 && source[at] === "\n") {
+      at++;
       line++;
       continue;
     }
@@ -22,7 +23,7 @@ export function parseCsv(source: string): readonly (readonly string[])[] | Funct
     if (match === null)
       return functionError(`CSV parse error on line ${line}: bare or extraneous " in a field`);
     const [found, quoted, plain = "", end = ""] = match;
-    record.push(quoted === undefined ? plain : quoted.replaceAll('""', '"').replaceAll("\r\n", "\n"));
+    record.push(quoted === undefined ? plain : quoted.replaceAll('""', '"'));
     at += found.length;
     const last = end !== "," || at === source.length;
     if (end === "," && at === source.length) record.push("");

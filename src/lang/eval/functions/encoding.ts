@@ -1,9 +1,8 @@
 /** @module Implements the encoding and decoding functions for Base64, JSON, CSV, URLs and gzip. */
 
-import { constants, crc32, deflateRawSync, gunzipSync } from "node:zlib";
-import { impliedValue } from "../../../values/json/implied-value.ts";
+import { type Gunzip, gunzipSync } from "node:zlib";
 import { toJson } from "../../../values/json/json.ts";
-import { jsonText, parseJson } from "../../../values/json/json-text.ts";
+import { jsonText } from "../../../values/json/json-text.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType, listOf, objectOf, stringType } from "../../../values/type.ts";
 import { isUnknown, stringValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -14,7 +13,11 @@ import {
   isFunctionError,
 } from "../function-definition.ts";
 import { parameter, stringArgument, stringFunction } from "./arguments.ts";
+import { isBase64 } from "./base64.ts";
+import { findCharset } from "./charsets/find-charset.ts";
 import { parseCsv } from "./csv.ts";
+import { gzip } from "./gzip/gzip.ts";
+import { decodeJson } from "./json-decode.ts";
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -29,32 +32,13 @@ export function decodeUtf8(bytes: Uint8Array): string | undefined {
 
 /** Decodes a Base64 string. Padding is required, and line breaks are ignored. */
 function fromBase64(encoded: string): Uint8Array | FunctionError {
-  const compact = encoded.replace(/[\r\n]/g, "");
-  const isValid = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(compact);
-  if (isValid) return Buffer.from(compact, "base64");
+  if (isBase64(encoded)) return Buffer.from(encoded.replace(/[\r\n]/g, ""), "base64");
   return functionError(`failed to decode base64 data ${JSON.stringify(encoded)}`);
 }
 
 function bytesToString(bytes: Uint8Array | FunctionError): string | FunctionError {
   if ("error" in bytes) return bytes;
   return decodeUtf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8");
-}
-
-/**
- * Compresses a string with gzip and encodes it as Base64. To match the output of Go's gzip package, the header's OS
- * field is "unknown", and the stream ends with a flush and an empty block.
- */
-function gzip(value: string): string {
-  const bytes = Buffer.from(value);
-  const trailer = Buffer.alloc(8);
-  trailer.writeUInt32LE(crc32(bytes), 0);
-  trailer.writeUInt32LE(bytes.length >>> 0, 4);
-  return Buffer.concat([
-    Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]),
-    deflateRawSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH }),
-    Buffer.from([1, 0, 0, 0xff, 0xff]),
-    trailer,
-  ]).toString("base64");
 }
 
 /** The maximum size of decompressed data, in bytes. It protects against zip bombs. */
@@ -64,7 +48,11 @@ function gunzip(encoded: string): string | FunctionError {
   const bytes = fromBase64(encoded);
   if ("error" in bytes) return bytes;
   try {
-    return bytesToString(gunzipSync(bytes, { maxOutputLength: maximumDecompressedBytes }));
+    const options = { maxOutputLength: maximumDecompressedBytes, info: true };
+    // Node's type declarations do not describe the result for the `info` option.
+    const { buffer, engine } = gunzipSync(bytes, options) as unknown as { buffer: Buffer; engine: Gunzip };
+    if (engine.bytesWritten === bytes.length) return bytesToString(buffer);
+    return functionError("failed to uncompress the given bytes: other data follows the gzip stream");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE")
       return functionError(
@@ -124,15 +112,7 @@ const jsondecode: EagerFunction = {
   name: "jsondecode",
   params: [parameter("str", stringType)],
   returnType: dynamicType,
-  call: ([encoded]) => {
-    if (stringArgument(encoded).trim() === "") return functionError("EOF");
-    try {
-      return impliedValue(parseJson(stringArgument(encoded)));
-    } catch (error) {
-      if (error instanceof SyntaxError) return functionError(`invalid JSON: ${error.message}`);
-      throw error;
-    }
-  },
+  call: ([encoded]) => decodeJson(stringArgument(encoded)),
 };
 
 const csvdecode: EagerFunction = {
@@ -154,88 +134,30 @@ const csvdecode: EagerFunction = {
   },
 };
 
-/**
- * Returns the encoder for a named character encoding, or undefined if the encoding is not supported. The encoder
- * returns undefined for a string that it cannot represent.
- */
-function findTextEncoder(encoding: string): ((value: string) => Uint8Array | undefined) | undefined {
-  switch (encoding.toUpperCase().replace(/_/g, "-")) {
-    case "UTF-8":
-    case "UTF8":
-      return (value) => Buffer.from(value);
-    case "UTF-16LE":
-      return (value) => Buffer.from(value, "utf16le");
-    case "UTF-16BE":
-      return (value) => Buffer.from(value, "utf16le").swap16();
-    case "US-ASCII":
-    case "ASCII":
-      return (value) => encodeSingleByte(value, 0x7f);
-    case "ISO-8859-1":
-    case "LATIN1":
-      return (value) => encodeSingleByte(value, 0xff);
-    case "WINDOWS-1252":
-      return toWindows1252;
-    default:
-      return undefined;
-  }
-}
-
-function encodeSingleByte(value: string, maximumCode: number): Uint8Array | undefined {
-  return [...value].every((character) => character.codePointAt(0)! <= maximumCode)
-    ? Buffer.from(value, "latin1")
-    : undefined;
-}
-
-/**
- * The windows-1252 characters from 0x80 to 0x9F, where ISO 8859-1 has control characters. Node's decoder does not map
- * this range.
- */
-const windows1252 = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
-
-function toWindows1252(value: string): Uint8Array | undefined {
-  const latin = [...value].map((character) => {
-    const position = windows1252.indexOf(character);
-    return position === -1 ? character : String.fromCharCode(0x80 + position);
-  });
-  const lost = [...value].some(
-    (character) => /[\x80-\x9f]/.test(character) && !windows1252.includes(character),
-  );
-  return lost ? undefined : encodeSingleByte(latin.join(""), 0xff);
-}
-
-function fromWindows1252(bytes: Uint8Array): string {
-  return Buffer.from(bytes)
-    .toString("latin1")
-    .replace(/[\x80-\x9f]/g, (character) => windows1252[character.charCodeAt(0) - 0x80]!);
-}
-
-const unsupportedEncodingError = (encoding: string): FunctionError =>
-  functionError(`${JSON.stringify(encoding)} is not a supported IANA encoding name or alias`, 1);
-
 function encodeText(value: string, encoding: string): string | FunctionError {
-  const encode = findTextEncoder(encoding);
-  if (encode === undefined) return unsupportedEncodingError(encoding);
-  const bytes = encode(value);
-  if (bytes !== undefined) return Buffer.from(bytes).toString("base64");
-  return functionError(`the given string contains characters that cannot be represented in ${encoding}`, 0);
+  const charset = findCharset(encoding);
+  if ("error" in charset) return functionError(charset.error, 1);
+  return (
+    charset.encode(value)?.toString("base64") ??
+    functionError(`the given string contains characters that cannot be represented in ${encoding}`, 0)
+  );
 }
 
 function decodeText(encoded: string, encoding: string): string | FunctionError {
+  const charset = findCharset(encoding);
+  if ("error" in charset) return functionError(charset.error, 1);
   const bytes = fromBase64(encoded);
   if ("error" in bytes) return { ...bytes, argument: 0 };
-  if (/^windows-1252$/i.test(encoding)) return fromWindows1252(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch (error) {
-    if (error instanceof RangeError) return unsupportedEncodingError(encoding);
-    return functionError(`the given string contains bytes that cannot be decoded as ${encoding}`, 0);
-  }
+  const text = charset.decode(Buffer.from(bytes));
+  // Like OpenTofu, this rejects a replacement character even if the input really contains one.
+  if (text !== undefined && !text.includes("\ufffd")) return text;
+  return functionError(`the given string contains bytes that cannot be decoded as ${encoding}`, 0);
 }
 
 export const encodingFunctions: readonly EagerFunction[] = [
   stringFunction("base64encode", ["str"], (value) => Buffer.from(value).toString("base64")),
   stringFunction("base64decode", ["str"], (encoded) => bytesToString(fromBase64(encoded))),
-  stringFunction("base64gzip", ["str"], gzip),
+  stringFunction("base64gzip", ["str"], (value) => gzip(Buffer.from(value)).toString("base64")),
   stringFunction("base64gunzip", ["str"], gunzip),
   stringFunction("urlencode", ["str"], urlEncode),
   stringFunction("urldecode", ["str"], urlDecode),
