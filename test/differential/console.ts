@@ -26,39 +26,41 @@ export function findEngine(): Engine | undefined {
   const name = (["tofu", "terraform"] as const).find(
     (candidate) => spawnSync(candidate, ["version"], { stdio: "ignore" }).status === 0,
   );
-  return name === undefined
-    ? undefined
-    : {
-        name,
-        evaluate: (expressions, configuration = "", mayFail = () => false) =>
-          evaluate(name, expressions, configuration, mayFail),
-      };
+  return name === undefined ? undefined : openConsole({ name, program: name });
 }
 
-/** The console reads lines of at most 64 KiB. */
-const longestLine = 60_000;
+/** Returns the console of a specific program. */
+export function openConsole({ name, program }: { name: Engine["name"]; program: string }): Engine {
+  return {
+    name,
+    evaluate: (expressions, configuration = "", mayFail = () => false) =>
+      evaluate(program, expressions, configuration, mayFail),
+  };
+}
 
 function evaluate(
-  name: string,
+  program: string,
   expressions: readonly string[],
   configuration: string,
   mayFail: (expression: string) => boolean,
 ): readonly string[] {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-console-"));
   try {
-    writeFileSync(join(directory, "main.tf"), configuration);
-    // Terraform's console prints only the result of the last line, so each line needs its own process.
-    const outputs = packExpressions(expressions, mayFail).map((input) =>
-      spawnSync(name, ["console"], {
-        cwd: directory,
-        input,
-        encoding: "utf8",
-        maxBuffer: 1 << 28,
-        env: { PATH: process.env.PATH, HOME: directory, CHECKPOINT_DISABLE: "1" },
-      }),
+    // An error would end the console. `try` is used only if needed, because it makes a partly unknown value entirely
+    // unknown.
+    const items = expressions.map((expression, i) =>
+      mayFail(expression) ? `"@${i}" = try(${expression}, ${failure})` : `"@${i}" = (${expression})`,
     );
-    const stdout = outputs.map((output) => output.stdout).join("");
-    const stderr = outputs.map((output) => output.stderr).join("");
+    // The expressions are in a file, because the console reads lines of at most 64 KiB.
+    const results = `locals {\n  console_results = {\n${items.join("\n")}\n  }\n}\n`;
+    writeFileSync(join(directory, "main.tf"), `${configuration}\n${results}`);
+    const { stdout, stderr } = spawnSync(program, ["console"], {
+      cwd: directory,
+      input: "local.console_results",
+      encoding: "utf8",
+      maxBuffer: 1 << 28,
+      env: { PATH: process.env.PATH, HOME: directory, CHECKPOINT_DISABLE: "1" },
+    });
     const answers: string[] = [];
     // The console prints an object's attributes sorted by name.
     for (const [, position, answer] of stdout.matchAll(
@@ -69,35 +71,10 @@ function evaluate(
     return expressions.map((expression, i) => {
       const answer = answers[i];
       if (answer === undefined)
-        throw new Error(`${name} console printed no result for ${expression}:\n${stderr}`);
+        throw new Error(`${program} console printed no result for ${expression}:\n${stderr}`);
       return answer;
     });
   } finally {
     rmSync(directory, { recursive: true });
   }
-}
-
-/** Packs expressions into a few large objects with one attribute each, because starting a process is slow. */
-function packExpressions(
-  expressions: readonly string[],
-  mayFail: (expression: string) => boolean,
-): readonly string[] {
-  const lines: string[] = [];
-  let items: string[] = [];
-  let length = 0;
-  const flush = (): void => {
-    lines.push(`{${items.join(",")}}`);
-    items = [];
-    length = 0;
-  };
-  for (const [i, expression] of expressions.entries()) {
-    // An error would end the console. `try` is used only if needed, because it makes a partly unknown value entirely
-    // unknown.
-    const item = mayFail(expression) ? `"@${i}"=try(${expression},${failure})` : `"@${i}"=(${expression})`;
-    if (length + item.length > longestLine) flush();
-    items.push(item);
-    length += Buffer.byteLength(item) + 1;
-  }
-  flush();
-  return lines;
 }
