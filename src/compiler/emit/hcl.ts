@@ -1,6 +1,8 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in HCL syntax. */
+
 import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
+import type { Comment } from "../../lang/hcl/parse/parse.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { buildProviderBlock } from "../lower/provider-settings.ts";
@@ -10,6 +12,7 @@ import { isJsonSource } from "../source/configuration-files.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
+import { attachComments } from "./source-comments.ts";
 
 /**
  * Generates `NAME.circuit.tf` for each `NAME.circuit.hcl`. If needed, also generates `conn3x_override.tf`, which
@@ -63,7 +66,7 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
   let from = 0;
   for (const item of source.body.items) {
     if (item.kind !== "block" || !needsCompiling(item)) continue;
-    written += text.slice(from, item.start) + emitCircuit(item, configuration);
+    written += text.slice(from, item.start) + emitCircuit(item, configuration, source.comments);
     from = item.end;
   }
   return written + text.slice(from);
@@ -74,11 +77,19 @@ const printJsonSource = (source: ParsedFile, configuration: Configuration): stri
   `${source.body.items
     .filter((item) => item.kind === "block")
     .map((block) =>
-      needsCompiling(block) ? emitCircuit(block, configuration) : printBody(wrapInBody(block)).trimEnd(),
+      needsCompiling(block) ? emitCircuit(block, configuration, []) : printBody(wrapInBody(block)).trimEnd(),
     )
     .join("\n\n")}\n`;
 
-const emitCircuit = (block: Block, configuration: Configuration): string =>
-  listCompiledBlocks(block, configuration)
-    .map(({ block: compiled, origin }) => `# ${origin}\n${printBody(wrapInBody(compiled)).trimEnd()}`)
-    .join("\n\n");
+function emitCircuit(block: Block, configuration: Configuration, comments: readonly Comment[]): string {
+  const compiled = listCompiledBlocks(block, configuration);
+  const { blocks, general } = attachComments(
+    block,
+    compiled.map((one) => one.block),
+    comments,
+  );
+  const printed = blocks.map(
+    (one, index) => `# ${compiled[index]!.origin}\n${printBody(wrapInBody(one)).trimEnd()}`,
+  );
+  return [...(general.length === 0 ? [] : [general.join("\n")]), ...printed].join("\n\n");
+}

@@ -17,15 +17,21 @@ export interface HclBody extends SourceRange {
 }
 
 /** An attribute definition: `name = expression`. */
-export interface Attribute extends SourceRange {
+export interface Attribute extends SourceRange, PrintedComments {
   readonly kind: "attribute";
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly expression: Expression;
 }
 
+/** The comments that are printed above an element. The parser does not set them, but returns all comments as a list. */
+export interface PrintedComments {
+  /** The text of each comment, including its delimiters. */
+  readonly comments?: readonly string[] | undefined;
+}
+
 /** A block: `type "label" { … }`. */
-export interface Block extends SourceRange {
+export interface Block extends SourceRange, PrintedComments {
   readonly kind: "block";
   readonly type: string;
   readonly typeRange: SourceRange;
@@ -251,7 +257,7 @@ export interface ObjectExpression extends SourceRange {
   readonly items: readonly ObjectItem[];
 }
 
-export interface ObjectItem {
+export interface ObjectItem extends PrintedComments {
   /**
    * The key expression. An unquoted identifier is stored as a {@link VariableExpression} but denotes a literal string, whereas
    * `(name)` refers to the variable.

@@ -7,6 +7,7 @@ import type {
   FunctionCall,
   ObjectExpression,
   ObjectItem,
+  PrintedComments,
   SplatAccessStep,
   SplatExpression,
 } from "../syntax-tree.ts";
@@ -111,6 +112,10 @@ export function printValue(expression: Expression): PrintedFragment {
   return printed.needsParentheses ? parenthesize(printed) : printed;
 }
 
+/** Prints the comments of an element, each on its own line. */
+export const printComments = ({ comments = [] }: PrintedComments): string =>
+  comments.map((comment) => `${comment}\n`).join("");
+
 const parenthesize = (inner: PrintedFragment): PrintedFragment => enclose("(", [inner], ")");
 
 const printOperand = (expression: Expression, minimumPrecedence: number): PrintedFragment =>
@@ -199,7 +204,7 @@ function printList(open: string, items: readonly PrintedFragment[], close: strin
 function printObject({ items }: ObjectExpression, multiline: boolean): PrintedFragment {
   if (items.length === 0) return fragment("{}");
   const printed = items.map((item, index) =>
-    concatenate(printKey(item, index), " = ", printValue(item.value)),
+    concatenate(printComments(item), printKey(item, index), " = ", printValue(item.value)),
   );
   const width = printed.reduce((sum, item) => sum + item.text.length + 2, 0);
   if (multiline || width > maximumWidth || printed.some(isMultiline)) {

@@ -3,7 +3,7 @@ import { canonicalTokens } from "../format/format.ts";
 import { layOut } from "../format/format-layout.ts";
 import { type FormatToken, joinTokens, scanFormatTokens } from "../format/format-tokens.ts";
 import type { Expression, HclBody } from "../syntax-tree.ts";
-import { print, printValue } from "./print-expression.ts";
+import { print, printComments, printValue } from "./print-expression.ts";
 import { indentHeredocs } from "./print-heredoc.ts";
 import { quote } from "./quote.ts";
 
@@ -43,10 +43,10 @@ function printItems({ items }: HclBody): string {
   items.forEach((item, index) => {
     const afterBlock = items[index - 1]?.kind === "block";
     if (item.kind === "attribute") {
-      text += `${afterBlock ? "\n" : ""}${item.name} = ${printValue(item.expression).text}\n`;
+      text += `${afterBlock ? "\n" : ""}${printComments(item)}${item.name} = ${printValue(item.expression).text}\n`;
     } else {
       const header = [item.type, ...item.labels.map((label) => quote(label.value))].join(" ");
-      text += `${index > 0 ? "\n" : ""}${header} {\n${printItems(item.body)}}\n`;
+      text += `${index > 0 ? "\n" : ""}${printComments(item)}${header} {\n${printItems(item.body)}}\n`;
     }
   });
   return text;
