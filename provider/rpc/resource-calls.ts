@@ -1,4 +1,13 @@
 /** @module Implements the plugin protocol's RPCs for resources and data sources. */
+
+import {
+  collapseSshBlock,
+  conflictingLoginFormsError,
+  expandSshSettings,
+  getSshSettings,
+  sshSettingsName,
+  storesSshSettings,
+} from "../../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
@@ -6,6 +15,7 @@ import { writeOnlySettings } from "../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
+import { inLoginForm, inPlannedLoginForm, toSentPath, withSentPaths } from "../wire/login-form.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
@@ -18,10 +28,20 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
-    return diagnosticsResponse([...refused, ...context.provider.validateResourceConfig(typeName, object)]);
+    const problems = context.provider.validateResourceConfig(typeName, expandSshSettings(object));
+    return diagnosticsResponse([
+      ...refused,
+      ...checkOneLoginForm(object),
+      ...withSentPaths(object, problems),
+    ]);
   },
   failed: diagnosticsResponse,
 });
+
+const checkOneLoginForm = (object: Value): readonly Diagnostic[] =>
+  getSshSettings(object) === undefined || isNull(getPath(object, at("ssh"))!)
+    ? []
+    : [conflictingLoginFormsError({ attribute: at(sshSettingsName) })];
 
 /**
  * Returns an error for each write-only attribute in the configuration. This applies to OpenTofu and Terraform before
@@ -54,8 +74,10 @@ export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
       return diagnosticsResponse([legacyStateError(typeName)]);
     const json = Buffer.from(rawState.json).toString("utf8");
     const upgraded = context.provider.upgradeState(typeName, Number(version), json);
+    const state =
+      upgraded.value && storesSshSettings(json) ? collapseSshBlock(upgraded.value) : upgraded.value;
     return {
-      upgradedState: upgraded.value === undefined ? undefined : toWireValue(upgraded.value, type),
+      upgradedState: state && toWireValue(state, type),
       diagnostics: toWireDiagnostics(upgraded.diagnostics),
     };
   },
@@ -73,14 +95,15 @@ const legacyStateError = (typeName: string) =>
 export const readResource = rpc(Provider.method.readResource, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
+    const current = fromKnownWireValue(request.currentState, type);
     const read = await context.provider.readResource({
       type: request.typeName,
-      current: fromKnownWireValue(request.currentState, type),
+      current: expandSshSettings(current),
       private: request.private,
     });
     return {
-      newState: toWireValue(read.state, type),
-      diagnostics: toWireDiagnostics(read.diagnostics),
+      newState: toWireValue(inLoginForm(current, read.state), type),
+      diagnostics: toWireDiagnostics(withSentPaths(current, read.diagnostics)),
       private: read.private,
     };
   },
@@ -91,19 +114,21 @@ export const readResource = rpc(Provider.method.readResource, {
 export const planResourceChange = rpc(Provider.method.planResourceChange, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
+    const prior = fromKnownWireValue(request.priorState, type);
+    const config = fromWireValue(request.config, type);
     const plan = await context.provider.planResource({
       type: request.typeName,
-      prior: fromKnownWireValue(request.priorState, type),
-      config: fromWireValue(request.config, type),
+      prior: expandSshSettings(prior),
+      config: expandSshSettings(config),
       priorPrivate: request.priorPrivate,
       // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
     });
     return {
-      plannedState: toWireValue(plan.planned, type),
-      requiresReplace: plan.requiresReplace.map(toWirePath),
+      plannedState: toWireValue(inPlannedLoginForm(config, prior, plan.planned), type),
+      requiresReplace: plan.requiresReplace.map((path) => toWirePath(toSentPath(config, path))),
       plannedPrivate: plan.private,
-      diagnostics: toWireDiagnostics(plan.diagnostics),
+      diagnostics: toWireDiagnostics(withSentPaths(config, plan.diagnostics)),
     };
   },
   failed: diagnosticsResponse,
@@ -113,17 +138,20 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
 export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
+    const prior = fromKnownWireValue(request.priorState, type);
+    const planned = fromWireValue(request.plannedState, type);
     const applied = await context.provider.applyResource({
       type: request.typeName,
-      prior: fromKnownWireValue(request.priorState, type),
-      planned: fromWireValue(request.plannedState, type),
-      config: fromKnownWireValue(request.config, type),
+      prior: expandSshSettings(prior),
+      planned: expandSshSettings(planned),
+      config: expandSshSettings(fromKnownWireValue(request.config, type)),
       plannedPrivate: request.plannedPrivate,
     });
+    const sent = isNull(planned) ? prior : planned;
     return {
-      newState: toWireValue(applied.state, type),
+      newState: toWireValue(inLoginForm(sent, applied.state), type),
       private: applied.private,
-      diagnostics: toWireDiagnostics(applied.diagnostics),
+      diagnostics: toWireDiagnostics(withSentPaths(sent, applied.diagnostics)),
     };
   },
   // On failure, return only diagnostics. OpenTofu keeps the prior state if the response does not include a new one.

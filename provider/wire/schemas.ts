@@ -1,7 +1,9 @@
 /**
  * @module Converts schemas and function signatures to protocol messages.
  */
+
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { sshSettingsName, sshSettingsSchema } from "../../src/core/index.ts";
 import {
   type ProviderFunctionParameter,
   providerFunctions,
@@ -11,8 +13,10 @@ import { memoize } from "../../src/values/memoize.ts";
 import type { AttributeSchema, BlockSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType, type Type } from "../../src/values/type.ts";
 import {
+  type AttributeSchema as AttributeMessage,
   type Block,
   BlockSchema as BlockMessage,
+  NestedTypeSchema,
   Nesting,
   type SchemaSchema,
   type SignatureSchema,
@@ -56,10 +60,35 @@ function convertBlock({ attributes, blocks, description }: BlockSchema): Block {
   });
 }
 
-function toWireAttribute([name, attribute]: [string, AttributeSchema]) {
+/**
+ * Encodes the settings of a block as the type of a nested attribute, so that a configuration can omit any of them. The
+ * descriptions are left out, because the block has them and every resource type would repeat them.
+ */
+const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema): Uint8Array => {
+  const nested = create(NestedTypeSchema, {
+    attributes: [
+      ...Object.entries(attributes).map(([name, one]) =>
+        toWireAttribute([name, { ...one, description: "" }]),
+      ),
+      ...Object.entries(blocks).map(([name, block]) => ({
+        name,
+        nestedType: encodeNestedType(block),
+        optional: true,
+      })),
+    ],
+    nesting: repeated ? Nesting.LIST : Nesting.SINGLE,
+  });
+  return toBinary(NestedTypeSchema, nested);
+});
+
+function toWireAttribute([name, attribute]: [string, AttributeSchema]): MessageInitShape<
+  typeof AttributeMessage
+> {
   return {
     name,
-    type: toWireType(attribute.type),
+    ...(name === sshSettingsName
+      ? { nestedType: encodeNestedType(sshSettingsSchema) }
+      : { type: toWireType(attribute.type) }),
     description: attribute.description,
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,

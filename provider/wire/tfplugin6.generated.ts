@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file tfplugin6.proto.
  */
 export const file_tfplugin6: GenFile = /*@__PURE__*/
-  fileDesc("Cg90ZnBsdWdpbjYucHJvdG8SCXRmcGx1Z2luNiIHCgVFbXB0eSItCgxEeW5hbWljVmFsdWUSDwoHbXNncGFjaxgBIAEoDBIMCgRqc29uGAIgASgMIqQBCg1BdHRyaWJ1dGVQYXRoEiwKBXN0ZXBzGAEgAygLMh0udGZwbHVnaW42LkF0dHJpYnV0ZVBhdGguU3RlcBplCgRTdGVwEhgKDmF0dHJpYnV0ZV9uYW1lGAEgASgJSAASHAoSZWxlbWVudF9rZXlfc3RyaW5nGAIgASgJSAASGQoPZWxlbWVudF9rZXlfaW50GAMgASgDSABCCgoIc2VsZWN0b3IigQEKCkRpYWdub3N0aWMSJQoIc2V2ZXJpdHkYASABKA4yEy50ZnBsdWdpbjYuU2V2ZXJpdHkSDwoHc3VtbWFyeRgCIAEoCRIOCgZkZXRhaWwYAyABKAkSKwoJYXR0cmlidXRlGAQgASgLMhgudGZwbHVnaW42LkF0dHJpYnV0ZVBhdGgiQQoTRGlhZ25vc3RpY3NSZXNwb25zZRIqCgtkaWFnbm9zdGljcxgBIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIigKBlNjaGVtYRIPCgd2ZXJzaW9uGAEgASgDEg0KBWJsb2NrGAIgASgMIp8BCgVCbG9jaxIoCgphdHRyaWJ1dGVzGAIgAygLMhQudGZwbHVnaW42LkF0dHJpYnV0ZRImCgZibG9ja3MYAyADKAsyFi50ZnBsdWdpbjYuTmVzdGVkQmxvY2sSEwoLZGVzY3JpcHRpb24YBCABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgFIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kIsoBCglBdHRyaWJ1dGUSDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgMEhMKC2Rlc2NyaXB0aW9uGAMgASgJEhAKCHJlcXVpcmVkGAQgASgIEhAKCG9wdGlvbmFsGAUgASgIEhAKCGNvbXB1dGVkGAYgASgIEhEKCXNlbnNpdGl2ZRgHIAEoCBIvChBkZXNjcmlwdGlvbl9raW5kGAggASgOMhUudGZwbHVnaW42LlN0cmluZ0tpbmQSEgoKd3JpdGVfb25seRgLIAEoCCJUCgtOZXN0ZWRCbG9jaxIRCgl0eXBlX25hbWUYASABKAkSDQoFYmxvY2sYAiABKAwSIwoHbmVzdGluZxgDIAEoDjISLnRmcGx1Z2luNi5OZXN0aW5nIusCCglTaWduYXR1cmUSMgoKcGFyYW1ldGVycxgBIAMoCzIeLnRmcGx1Z2luNi5TaWduYXR1cmUuUGFyYW1ldGVyEjAKCHZhcmlhZGljGAIgASgLMh4udGZwbHVnaW42LlNpZ25hdHVyZS5QYXJhbWV0ZXISKwoGcmVzdWx0GAMgASgLMhsudGZwbHVnaW42LlNpZ25hdHVyZS5SZXN1bHQSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGm0KCVBhcmFtZXRlchIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAwSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGhYKBlJlc3VsdBIMCgR0eXBlGAEgASgMIm0KElNlcnZlckNhcGFiaWxpdGllcxIUCgxwbGFuX2Rlc3Ryb3kYASABKAgSJAocZ2V0X3Byb3ZpZGVyX3NjaGVtYV9vcHRpb25hbBgCIAEoCBIbChNtb3ZlX3Jlc291cmNlX3N0YXRlGAMgASgIIjsKEkNsaWVudENhcGFiaWxpdGllcxIlCh13cml0ZV9vbmx5X2F0dHJpYnV0ZXNfYWxsb3dlZBgCIAEoCCKCAwoTR2V0TWV0YWRhdGFSZXNwb25zZRIzCgxjYXBhYmlsaXRpZXMYASABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSQQoMZGF0YV9zb3VyY2VzGAMgAygLMisudGZwbHVnaW42LkdldE1ldGFkYXRhUmVzcG9uc2UuVHlwZU1ldGFkYXRhEj4KCXJlc291cmNlcxgEIAMoCzIrLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlLlR5cGVNZXRhZGF0YRJCCglmdW5jdGlvbnMYBSADKAsyLy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5GdW5jdGlvbk1ldGFkYXRhGiEKDFR5cGVNZXRhZGF0YRIRCgl0eXBlX25hbWUYASABKAkaIAoQRnVuY3Rpb25NZXRhZGF0YRIMCgRuYW1lGAEgASgJItIEChlHZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlEiMKCHByb3ZpZGVyGAEgASgLMhEudGZwbHVnaW42LlNjaGVtYRJGCglyZXNvdXJjZXMYAiADKAsyMy50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5SZXNvdXJjZXNFbnRyeRJLCgxkYXRhX3NvdXJjZXMYAyADKAsyNS50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5EYXRhU291cmNlc0VudHJ5EioKC2RpYWdub3N0aWNzGAQgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSMwoMY2FwYWJpbGl0aWVzGAYgASgLMh0udGZwbHVnaW42LlNlcnZlckNhcGFiaWxpdGllcxJGCglmdW5jdGlvbnMYByADKAsyMy50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5GdW5jdGlvbnNFbnRyeRpDCg5SZXNvdXJjZXNFbnRyeRILCgNrZXkYASABKAkSIAoFdmFsdWUYAiABKAsyES50ZnBsdWdpbjYuU2NoZW1hOgI4ARpFChBEYXRhU291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBIkgKHVZhbGlkYXRlUHJvdmlkZXJDb25maWdSZXF1ZXN0EicKBmNvbmZpZxgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiTAoeVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiWwoYQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0EhYKDmVuZ2luZV92ZXJzaW9uGAEgASgJEicKBmNvbmZpZxgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiJQoUU3RvcFByb3ZpZGVyUmVzcG9uc2USDQoFZXJyb3IYASABKAkilwEKHVZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRInCgZjb25maWcYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEjoKE2NsaWVudF9jYXBhYmlsaXRpZXMYAyABKAsyHS50ZnBsdWdpbjYuQ2xpZW50Q2FwYWJpbGl0aWVzIp8BChtVcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAMSQgoJcmF3X3N0YXRlGAMgASgLMi8udGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVxdWVzdC5SYXdTdGF0ZRoYCghSYXdTdGF0ZRIMCgRqc29uGAEgASgMInsKHFVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USLwoOdXBncmFkZWRfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiaQoTUmVhZFJlc291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLgoNY3VycmVudF9zdGF0ZRgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSDwoHcHJpdmF0ZRgDIAEoDCJ/ChRSZWFkUmVzb3VyY2VSZXNwb25zZRIqCgluZXdfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSDwoHcHJpdmF0ZRgDIAEoDCKcAQoZUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFQoNcHJpb3JfcHJpdmF0ZRgFIAEoDCLRAQoaUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USLgoNcGxhbm5lZF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSMgoQcmVxdWlyZXNfcmVwbGFjZRgCIAMoCzIYLnRmcGx1Z2luNi5BdHRyaWJ1dGVQYXRoEhcKD3BsYW5uZWRfcHJpdmF0ZRgDIAEoDBIqCgtkaWFnbm9zdGljcxgEIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljSgQIBRAGSgQIBhAHIs8BChpBcHBseVJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEi4KDXBsYW5uZWRfc3RhdGUYAyABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFwoPcGxhbm5lZF9wcml2YXRlGAUgASgMIowBChtBcHBseVJlc291cmNlQ2hhbmdlUmVzcG9uc2USKgoJbmV3X3N0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIPCgdwcml2YXRlGAIgASgMEioKC2RpYWdub3N0aWNzGAMgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWNKBAgEEAUiOwoaSW1wb3J0UmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEgoKAmlkGAIgASgJIv4BChtJbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USUwoSaW1wb3J0ZWRfcmVzb3VyY2VzGAEgAygLMjcudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZS5JbXBvcnRlZFJlc291cmNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMaXgoQSW1wb3J0ZWRSZXNvdXJjZRIRCgl0eXBlX25hbWUYASABKAkSJgoFc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEg8KB3ByaXZhdGUYAyABKAwiTgoYTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0EhgKEHNvdXJjZV90eXBlX25hbWUYAiABKAkSGAoQdGFyZ2V0X3R5cGVfbmFtZRgFIAEoCSJ2ChlNb3ZlUmVzb3VyY2VTdGF0ZVJlc3BvbnNlEi0KDHRhcmdldF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYyJPChFEYXRhU291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSJsChZSZWFkRGF0YVNvdXJjZVJlc3BvbnNlEiYKBXN0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIs0BChRHZXRGdW5jdGlvbnNSZXNwb25zZRJBCglmdW5jdGlvbnMYASADKAsyLi50ZnBsdWdpbjYuR2V0RnVuY3Rpb25zUmVzcG9uc2UuRnVuY3Rpb25zRW50cnkSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxpGCg5GdW5jdGlvbnNFbnRyeRILCgNrZXkYASABKAkSIwoFdmFsdWUYAiABKAsyFC50ZnBsdWdpbjYuU2lnbmF0dXJlOgI4ASJKChNDYWxsRnVuY3Rpb25SZXF1ZXN0EgwKBG5hbWUYASABKAkSJQoEYXJncxgCIAMoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUinAEKFENhbGxGdW5jdGlvblJlc3BvbnNlEicKBnJlc3VsdBgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSPAoFZXJyb3IYAiABKAsyLS50ZnBsdWdpbjYuQ2FsbEZ1bmN0aW9uUmVzcG9uc2UuRnVuY3Rpb25FcnJvchodCg1GdW5jdGlvbkVycm9yEgwKBHRleHQYASABKAkqSgoIU2V2ZXJpdHkSFAoQU0VWRVJJVFlfSU5WQUxJRBAAEhIKDlNFVkVSSVRZX0VSUk9SEAESFAoQU0VWRVJJVFlfV0FSTklORxACKj0KClN0cmluZ0tpbmQSFQoRU1RSSU5HX0tJTkRfUExBSU4QABIYChRTVFJJTkdfS0lORF9NQVJLRE9XThABKkQKB05lc3RpbmcSEwoPTkVTVElOR19JTlZBTElEEAASEgoOTkVTVElOR19TSU5HTEUQARIQCgxORVNUSU5HX0xJU1QQAjKUCwoIUHJvdmlkZXISPwoLR2V0TWV0YWRhdGESEC50ZnBsdWdpbjYuRW1wdHkaHi50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZRJLChFHZXRQcm92aWRlclNjaGVtYRIQLnRmcGx1Z2luNi5FbXB0eRokLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlEm0KFlZhbGlkYXRlUHJvdmlkZXJDb25maWcSKC50ZnBsdWdpbjYuVmFsaWRhdGVQcm92aWRlckNvbmZpZ1JlcXVlc3QaKS50ZnBsdWdpbjYuVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlElgKEUNvbmZpZ3VyZVByb3ZpZGVyEiMudGZwbHVnaW42LkNvbmZpZ3VyZVByb3ZpZGVyUmVxdWVzdBoeLnRmcGx1Z2luNi5EaWFnbm9zdGljc1Jlc3BvbnNlEkEKDFN0b3BQcm92aWRlchIQLnRmcGx1Z2luNi5FbXB0eRofLnRmcGx1Z2luNi5TdG9wUHJvdmlkZXJSZXNwb25zZRJiChZWYWxpZGF0ZVJlc291cmNlQ29uZmlnEigudGZwbHVnaW42LlZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0Gh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USZwoUVXBncmFkZVJlc291cmNlU3RhdGUSJi50ZnBsdWdpbjYuVXBncmFkZVJlc291cmNlU3RhdGVSZXF1ZXN0GicudGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USTwoMUmVhZFJlc291cmNlEh4udGZwbHVnaW42LlJlYWRSZXNvdXJjZVJlcXVlc3QaHy50ZnBsdWdpbjYuUmVhZFJlc291cmNlUmVzcG9uc2USYQoSUGxhblJlc291cmNlQ2hhbmdlEiQudGZwbHVnaW42LlBsYW5SZXNvdXJjZUNoYW5nZVJlcXVlc3QaJS50ZnBsdWdpbjYuUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USZAoTQXBwbHlSZXNvdXJjZUNoYW5nZRIlLnRmcGx1Z2luNi5BcHBseVJlc291cmNlQ2hhbmdlUmVxdWVzdBomLnRmcGx1Z2luNi5BcHBseVJlc291cmNlQ2hhbmdlUmVzcG9uc2USZAoTSW1wb3J0UmVzb3VyY2VTdGF0ZRIlLnRmcGx1Z2luNi5JbXBvcnRSZXNvdXJjZVN0YXRlUmVxdWVzdBomLnRmcGx1Z2luNi5JbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USXgoRTW92ZVJlc291cmNlU3RhdGUSIy50ZnBsdWdpbjYuTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0GiQudGZwbHVnaW42Lk1vdmVSZXNvdXJjZVN0YXRlUmVzcG9uc2USWgoaVmFsaWRhdGVEYXRhUmVzb3VyY2VDb25maWcSHC50ZnBsdWdpbjYuRGF0YVNvdXJjZVJlcXVlc3QaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJRCg5SZWFkRGF0YVNvdXJjZRIcLnRmcGx1Z2luNi5EYXRhU291cmNlUmVxdWVzdBohLnRmcGx1Z2luNi5SZWFkRGF0YVNvdXJjZVJlc3BvbnNlEkEKDEdldEZ1bmN0aW9ucxIQLnRmcGx1Z2luNi5FbXB0eRofLnRmcGx1Z2luNi5HZXRGdW5jdGlvbnNSZXNwb25zZRJPCgxDYWxsRnVuY3Rpb24SHi50ZnBsdWdpbjYuQ2FsbEZ1bmN0aW9uUmVxdWVzdBofLnRmcGx1Z2luNi5DYWxsRnVuY3Rpb25SZXNwb25zZWIGcHJvdG8z");
+  fileDesc("Cg90ZnBsdWdpbjYucHJvdG8SCXRmcGx1Z2luNiIHCgVFbXB0eSItCgxEeW5hbWljVmFsdWUSDwoHbXNncGFjaxgBIAEoDBIMCgRqc29uGAIgASgMIqQBCg1BdHRyaWJ1dGVQYXRoEiwKBXN0ZXBzGAEgAygLMh0udGZwbHVnaW42LkF0dHJpYnV0ZVBhdGguU3RlcBplCgRTdGVwEhgKDmF0dHJpYnV0ZV9uYW1lGAEgASgJSAASHAoSZWxlbWVudF9rZXlfc3RyaW5nGAIgASgJSAASGQoPZWxlbWVudF9rZXlfaW50GAMgASgDSABCCgoIc2VsZWN0b3IigQEKCkRpYWdub3N0aWMSJQoIc2V2ZXJpdHkYASABKA4yEy50ZnBsdWdpbjYuU2V2ZXJpdHkSDwoHc3VtbWFyeRgCIAEoCRIOCgZkZXRhaWwYAyABKAkSKwoJYXR0cmlidXRlGAQgASgLMhgudGZwbHVnaW42LkF0dHJpYnV0ZVBhdGgiQQoTRGlhZ25vc3RpY3NSZXNwb25zZRIqCgtkaWFnbm9zdGljcxgBIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIigKBlNjaGVtYRIPCgd2ZXJzaW9uGAEgASgDEg0KBWJsb2NrGAIgASgMIp8BCgVCbG9jaxIoCgphdHRyaWJ1dGVzGAIgAygLMhQudGZwbHVnaW42LkF0dHJpYnV0ZRImCgZibG9ja3MYAyADKAsyFi50ZnBsdWdpbjYuTmVzdGVkQmxvY2sSEwoLZGVzY3JpcHRpb24YBCABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgFIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kIt8BCglBdHRyaWJ1dGUSDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgMEhMKC2Rlc2NyaXB0aW9uGAMgASgJEhAKCHJlcXVpcmVkGAQgASgIEhAKCG9wdGlvbmFsGAUgASgIEhAKCGNvbXB1dGVkGAYgASgIEhEKCXNlbnNpdGl2ZRgHIAEoCBIvChBkZXNjcmlwdGlvbl9raW5kGAggASgOMhUudGZwbHVnaW42LlN0cmluZ0tpbmQSEwoLbmVzdGVkX3R5cGUYCiABKAwSEgoKd3JpdGVfb25seRgLIAEoCCJbCgpOZXN0ZWRUeXBlEigKCmF0dHJpYnV0ZXMYASADKAsyFC50ZnBsdWdpbjYuQXR0cmlidXRlEiMKB25lc3RpbmcYAyABKA4yEi50ZnBsdWdpbjYuTmVzdGluZyJUCgtOZXN0ZWRCbG9jaxIRCgl0eXBlX25hbWUYASABKAkSDQoFYmxvY2sYAiABKAwSIwoHbmVzdGluZxgDIAEoDjISLnRmcGx1Z2luNi5OZXN0aW5nIusCCglTaWduYXR1cmUSMgoKcGFyYW1ldGVycxgBIAMoCzIeLnRmcGx1Z2luNi5TaWduYXR1cmUuUGFyYW1ldGVyEjAKCHZhcmlhZGljGAIgASgLMh4udGZwbHVnaW42LlNpZ25hdHVyZS5QYXJhbWV0ZXISKwoGcmVzdWx0GAMgASgLMhsudGZwbHVnaW42LlNpZ25hdHVyZS5SZXN1bHQSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGm0KCVBhcmFtZXRlchIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAwSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGhYKBlJlc3VsdBIMCgR0eXBlGAEgASgMIm0KElNlcnZlckNhcGFiaWxpdGllcxIUCgxwbGFuX2Rlc3Ryb3kYASABKAgSJAocZ2V0X3Byb3ZpZGVyX3NjaGVtYV9vcHRpb25hbBgCIAEoCBIbChNtb3ZlX3Jlc291cmNlX3N0YXRlGAMgASgIIjsKEkNsaWVudENhcGFiaWxpdGllcxIlCh13cml0ZV9vbmx5X2F0dHJpYnV0ZXNfYWxsb3dlZBgCIAEoCCKCAwoTR2V0TWV0YWRhdGFSZXNwb25zZRIzCgxjYXBhYmlsaXRpZXMYASABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSQQoMZGF0YV9zb3VyY2VzGAMgAygLMisudGZwbHVnaW42LkdldE1ldGFkYXRhUmVzcG9uc2UuVHlwZU1ldGFkYXRhEj4KCXJlc291cmNlcxgEIAMoCzIrLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlLlR5cGVNZXRhZGF0YRJCCglmdW5jdGlvbnMYBSADKAsyLy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5GdW5jdGlvbk1ldGFkYXRhGiEKDFR5cGVNZXRhZGF0YRIRCgl0eXBlX25hbWUYASABKAkaIAoQRnVuY3Rpb25NZXRhZGF0YRIMCgRuYW1lGAEgASgJItIEChlHZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlEiMKCHByb3ZpZGVyGAEgASgLMhEudGZwbHVnaW42LlNjaGVtYRJGCglyZXNvdXJjZXMYAiADKAsyMy50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5SZXNvdXJjZXNFbnRyeRJLCgxkYXRhX3NvdXJjZXMYAyADKAsyNS50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5EYXRhU291cmNlc0VudHJ5EioKC2RpYWdub3N0aWNzGAQgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSMwoMY2FwYWJpbGl0aWVzGAYgASgLMh0udGZwbHVnaW42LlNlcnZlckNhcGFiaWxpdGllcxJGCglmdW5jdGlvbnMYByADKAsyMy50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5GdW5jdGlvbnNFbnRyeRpDCg5SZXNvdXJjZXNFbnRyeRILCgNrZXkYASABKAkSIAoFdmFsdWUYAiABKAsyES50ZnBsdWdpbjYuU2NoZW1hOgI4ARpFChBEYXRhU291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBIkgKHVZhbGlkYXRlUHJvdmlkZXJDb25maWdSZXF1ZXN0EicKBmNvbmZpZxgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiTAoeVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiWwoYQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0EhYKDmVuZ2luZV92ZXJzaW9uGAEgASgJEicKBmNvbmZpZxgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiJQoUU3RvcFByb3ZpZGVyUmVzcG9uc2USDQoFZXJyb3IYASABKAkilwEKHVZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRInCgZjb25maWcYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEjoKE2NsaWVudF9jYXBhYmlsaXRpZXMYAyABKAsyHS50ZnBsdWdpbjYuQ2xpZW50Q2FwYWJpbGl0aWVzIp8BChtVcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAMSQgoJcmF3X3N0YXRlGAMgASgLMi8udGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVxdWVzdC5SYXdTdGF0ZRoYCghSYXdTdGF0ZRIMCgRqc29uGAEgASgMInsKHFVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USLwoOdXBncmFkZWRfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiaQoTUmVhZFJlc291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLgoNY3VycmVudF9zdGF0ZRgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSDwoHcHJpdmF0ZRgDIAEoDCJ/ChRSZWFkUmVzb3VyY2VSZXNwb25zZRIqCgluZXdfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSDwoHcHJpdmF0ZRgDIAEoDCKcAQoZUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFQoNcHJpb3JfcHJpdmF0ZRgFIAEoDCLRAQoaUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USLgoNcGxhbm5lZF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSMgoQcmVxdWlyZXNfcmVwbGFjZRgCIAMoCzIYLnRmcGx1Z2luNi5BdHRyaWJ1dGVQYXRoEhcKD3BsYW5uZWRfcHJpdmF0ZRgDIAEoDBIqCgtkaWFnbm9zdGljcxgEIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljSgQIBRAGSgQIBhAHIs8BChpBcHBseVJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEi4KDXBsYW5uZWRfc3RhdGUYAyABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFwoPcGxhbm5lZF9wcml2YXRlGAUgASgMIowBChtBcHBseVJlc291cmNlQ2hhbmdlUmVzcG9uc2USKgoJbmV3X3N0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIPCgdwcml2YXRlGAIgASgMEioKC2RpYWdub3N0aWNzGAMgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWNKBAgEEAUiOwoaSW1wb3J0UmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEgoKAmlkGAIgASgJIv4BChtJbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USUwoSaW1wb3J0ZWRfcmVzb3VyY2VzGAEgAygLMjcudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZS5JbXBvcnRlZFJlc291cmNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMaXgoQSW1wb3J0ZWRSZXNvdXJjZRIRCgl0eXBlX25hbWUYASABKAkSJgoFc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEg8KB3ByaXZhdGUYAyABKAwiTgoYTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0EhgKEHNvdXJjZV90eXBlX25hbWUYAiABKAkSGAoQdGFyZ2V0X3R5cGVfbmFtZRgFIAEoCSJ2ChlNb3ZlUmVzb3VyY2VTdGF0ZVJlc3BvbnNlEi0KDHRhcmdldF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYyJPChFEYXRhU291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSJsChZSZWFkRGF0YVNvdXJjZVJlc3BvbnNlEiYKBXN0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIs0BChRHZXRGdW5jdGlvbnNSZXNwb25zZRJBCglmdW5jdGlvbnMYASADKAsyLi50ZnBsdWdpbjYuR2V0RnVuY3Rpb25zUmVzcG9uc2UuRnVuY3Rpb25zRW50cnkSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxpGCg5GdW5jdGlvbnNFbnRyeRILCgNrZXkYASABKAkSIwoFdmFsdWUYAiABKAsyFC50ZnBsdWdpbjYuU2lnbmF0dXJlOgI4ASJKChNDYWxsRnVuY3Rpb25SZXF1ZXN0EgwKBG5hbWUYASABKAkSJQoEYXJncxgCIAMoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUinAEKFENhbGxGdW5jdGlvblJlc3BvbnNlEicKBnJlc3VsdBgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSPAoFZXJyb3IYAiABKAsyLS50ZnBsdWdpbjYuQ2FsbEZ1bmN0aW9uUmVzcG9uc2UuRnVuY3Rpb25FcnJvchodCg1GdW5jdGlvbkVycm9yEgwKBHRleHQYASABKAkqSgoIU2V2ZXJpdHkSFAoQU0VWRVJJVFlfSU5WQUxJRBAAEhIKDlNFVkVSSVRZX0VSUk9SEAESFAoQU0VWRVJJVFlfV0FSTklORxACKj0KClN0cmluZ0tpbmQSFQoRU1RSSU5HX0tJTkRfUExBSU4QABIYChRTVFJJTkdfS0lORF9NQVJLRE9XThABKkQKB05lc3RpbmcSEwoPTkVTVElOR19JTlZBTElEEAASEgoOTkVTVElOR19TSU5HTEUQARIQCgxORVNUSU5HX0xJU1QQAjKUCwoIUHJvdmlkZXISPwoLR2V0TWV0YWRhdGESEC50ZnBsdWdpbjYuRW1wdHkaHi50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZRJLChFHZXRQcm92aWRlclNjaGVtYRIQLnRmcGx1Z2luNi5FbXB0eRokLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlEm0KFlZhbGlkYXRlUHJvdmlkZXJDb25maWcSKC50ZnBsdWdpbjYuVmFsaWRhdGVQcm92aWRlckNvbmZpZ1JlcXVlc3QaKS50ZnBsdWdpbjYuVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlElgKEUNvbmZpZ3VyZVByb3ZpZGVyEiMudGZwbHVnaW42LkNvbmZpZ3VyZVByb3ZpZGVyUmVxdWVzdBoeLnRmcGx1Z2luNi5EaWFnbm9zdGljc1Jlc3BvbnNlEkEKDFN0b3BQcm92aWRlchIQLnRmcGx1Z2luNi5FbXB0eRofLnRmcGx1Z2luNi5TdG9wUHJvdmlkZXJSZXNwb25zZRJiChZWYWxpZGF0ZVJlc291cmNlQ29uZmlnEigudGZwbHVnaW42LlZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0Gh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USZwoUVXBncmFkZVJlc291cmNlU3RhdGUSJi50ZnBsdWdpbjYuVXBncmFkZVJlc291cmNlU3RhdGVSZXF1ZXN0GicudGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USTwoMUmVhZFJlc291cmNlEh4udGZwbHVnaW42LlJlYWRSZXNvdXJjZVJlcXVlc3QaHy50ZnBsdWdpbjYuUmVhZFJlc291cmNlUmVzcG9uc2USYQoSUGxhblJlc291cmNlQ2hhbmdlEiQudGZwbHVnaW42LlBsYW5SZXNvdXJjZUNoYW5nZVJlcXVlc3QaJS50ZnBsdWdpbjYuUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USZAoTQXBwbHlSZXNvdXJjZUNoYW5nZRIlLnRmcGx1Z2luNi5BcHBseVJlc291cmNlQ2hhbmdlUmVxdWVzdBomLnRmcGx1Z2luNi5BcHBseVJlc291cmNlQ2hhbmdlUmVzcG9uc2USZAoTSW1wb3J0UmVzb3VyY2VTdGF0ZRIlLnRmcGx1Z2luNi5JbXBvcnRSZXNvdXJjZVN0YXRlUmVxdWVzdBomLnRmcGx1Z2luNi5JbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USXgoRTW92ZVJlc291cmNlU3RhdGUSIy50ZnBsdWdpbjYuTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0GiQudGZwbHVnaW42Lk1vdmVSZXNvdXJjZVN0YXRlUmVzcG9uc2USWgoaVmFsaWRhdGVEYXRhUmVzb3VyY2VDb25maWcSHC50ZnBsdWdpbjYuRGF0YVNvdXJjZVJlcXVlc3QaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJRCg5SZWFkRGF0YVNvdXJjZRIcLnRmcGx1Z2luNi5EYXRhU291cmNlUmVxdWVzdBohLnRmcGx1Z2luNi5SZWFkRGF0YVNvdXJjZVJlc3BvbnNlEkEKDEdldEZ1bmN0aW9ucxIQLnRmcGx1Z2luNi5FbXB0eRofLnRmcGx1Z2luNi5HZXRGdW5jdGlvbnNSZXNwb25zZRJPCgxDYWxsRnVuY3Rpb24SHi50ZnBsdWdpbjYuQ2FsbEZ1bmN0aW9uUmVxdWVzdBofLnRmcGx1Z2luNi5DYWxsRnVuY3Rpb25SZXNwb25zZWIGcHJvdG8z");
 
 /**
  * @generated from message tfplugin6.Empty
@@ -261,6 +261,13 @@ export type Attribute = Message<"tfplugin6.Attribute"> & {
   descriptionKind: StringKind;
 
   /**
+   * An encoded NestedType, which replaces `type`. It is bytes for the same reason as NestedBlock.block.
+   *
+   * @generated from field: bytes nested_type = 10;
+   */
+  nestedType: Uint8Array;
+
+  /**
    * @generated from field: bool write_only = 11;
    */
   writeOnly: boolean;
@@ -272,6 +279,32 @@ export type Attribute = Message<"tfplugin6.Attribute"> & {
  */
 export const AttributeSchema: GenMessage<Attribute> = /*@__PURE__*/
   messageDesc(file_tfplugin6, 7);
+
+/**
+ * The attributes of an object, or of each object in a list. Unlike in an object type, they can be optional.
+ *
+ * @generated from message tfplugin6.NestedType
+ */
+export type NestedType = Message<"tfplugin6.NestedType"> & {
+  /**
+   * @generated from field: repeated tfplugin6.Attribute attributes = 1;
+   */
+  attributes: Attribute[];
+
+  /**
+   * The protocol declares a separate enumeration, whose values are the same.
+   *
+   * @generated from field: tfplugin6.Nesting nesting = 3;
+   */
+  nesting: Nesting;
+};
+
+/**
+ * Describes the message tfplugin6.NestedType.
+ * Use `create(NestedTypeSchema)` to create a new message.
+ */
+export const NestedTypeSchema: GenMessage<NestedType> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 8);
 
 /**
  * @generated from message tfplugin6.NestedBlock
@@ -300,7 +333,7 @@ export type NestedBlock = Message<"tfplugin6.NestedBlock"> & {
  * Use `create(NestedBlockSchema)` to create a new message.
  */
 export const NestedBlockSchema: GenMessage<NestedBlock> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 8);
+  messageDesc(file_tfplugin6, 9);
 
 /**
  * @generated from message tfplugin6.Signature
@@ -337,7 +370,7 @@ export type Signature = Message<"tfplugin6.Signature"> & {
  * Use `create(SignatureSchema)` to create a new message.
  */
 export const SignatureSchema: GenMessage<Signature> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 9);
+  messageDesc(file_tfplugin6, 10);
 
 /**
  * @generated from message tfplugin6.Signature.Parameter
@@ -369,7 +402,7 @@ export type Signature_Parameter = Message<"tfplugin6.Signature.Parameter"> & {
  * Use `create(Signature_ParameterSchema)` to create a new message.
  */
 export const Signature_ParameterSchema: GenMessage<Signature_Parameter> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 9, 0);
+  messageDesc(file_tfplugin6, 10, 0);
 
 /**
  * @generated from message tfplugin6.Signature.Result
@@ -386,7 +419,7 @@ export type Signature_Result = Message<"tfplugin6.Signature.Result"> & {
  * Use `create(Signature_ResultSchema)` to create a new message.
  */
 export const Signature_ResultSchema: GenMessage<Signature_Result> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 9, 1);
+  messageDesc(file_tfplugin6, 10, 1);
 
 /**
  * @generated from message tfplugin6.ServerCapabilities
@@ -413,7 +446,7 @@ export type ServerCapabilities = Message<"tfplugin6.ServerCapabilities"> & {
  * Use `create(ServerCapabilitiesSchema)` to create a new message.
  */
 export const ServerCapabilitiesSchema: GenMessage<ServerCapabilities> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 10);
+  messageDesc(file_tfplugin6, 11);
 
 /**
  * @generated from message tfplugin6.ClientCapabilities
@@ -430,7 +463,7 @@ export type ClientCapabilities = Message<"tfplugin6.ClientCapabilities"> & {
  * Use `create(ClientCapabilitiesSchema)` to create a new message.
  */
 export const ClientCapabilitiesSchema: GenMessage<ClientCapabilities> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 11);
+  messageDesc(file_tfplugin6, 12);
 
 /**
  * @generated from message tfplugin6.GetMetadataResponse
@@ -467,7 +500,7 @@ export type GetMetadataResponse = Message<"tfplugin6.GetMetadataResponse"> & {
  * Use `create(GetMetadataResponseSchema)` to create a new message.
  */
 export const GetMetadataResponseSchema: GenMessage<GetMetadataResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 12);
+  messageDesc(file_tfplugin6, 13);
 
 /**
  * @generated from message tfplugin6.GetMetadataResponse.TypeMetadata
@@ -484,7 +517,7 @@ export type GetMetadataResponse_TypeMetadata = Message<"tfplugin6.GetMetadataRes
  * Use `create(GetMetadataResponse_TypeMetadataSchema)` to create a new message.
  */
 export const GetMetadataResponse_TypeMetadataSchema: GenMessage<GetMetadataResponse_TypeMetadata> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 12, 0);
+  messageDesc(file_tfplugin6, 13, 0);
 
 /**
  * @generated from message tfplugin6.GetMetadataResponse.FunctionMetadata
@@ -501,7 +534,7 @@ export type GetMetadataResponse_FunctionMetadata = Message<"tfplugin6.GetMetadat
  * Use `create(GetMetadataResponse_FunctionMetadataSchema)` to create a new message.
  */
 export const GetMetadataResponse_FunctionMetadataSchema: GenMessage<GetMetadataResponse_FunctionMetadata> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 12, 1);
+  messageDesc(file_tfplugin6, 13, 1);
 
 /**
  * @generated from message tfplugin6.GetProviderSchemaResponse
@@ -543,7 +576,7 @@ export type GetProviderSchemaResponse = Message<"tfplugin6.GetProviderSchemaResp
  * Use `create(GetProviderSchemaResponseSchema)` to create a new message.
  */
 export const GetProviderSchemaResponseSchema: GenMessage<GetProviderSchemaResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 13);
+  messageDesc(file_tfplugin6, 14);
 
 /**
  * @generated from message tfplugin6.ValidateProviderConfigRequest
@@ -560,7 +593,7 @@ export type ValidateProviderConfigRequest = Message<"tfplugin6.ValidateProviderC
  * Use `create(ValidateProviderConfigRequestSchema)` to create a new message.
  */
 export const ValidateProviderConfigRequestSchema: GenMessage<ValidateProviderConfigRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 14);
+  messageDesc(file_tfplugin6, 15);
 
 /**
  * @generated from message tfplugin6.ValidateProviderConfigResponse
@@ -577,7 +610,7 @@ export type ValidateProviderConfigResponse = Message<"tfplugin6.ValidateProvider
  * Use `create(ValidateProviderConfigResponseSchema)` to create a new message.
  */
 export const ValidateProviderConfigResponseSchema: GenMessage<ValidateProviderConfigResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 15);
+  messageDesc(file_tfplugin6, 16);
 
 /**
  * @generated from message tfplugin6.ConfigureProviderRequest
@@ -599,7 +632,7 @@ export type ConfigureProviderRequest = Message<"tfplugin6.ConfigureProviderReque
  * Use `create(ConfigureProviderRequestSchema)` to create a new message.
  */
 export const ConfigureProviderRequestSchema: GenMessage<ConfigureProviderRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 16);
+  messageDesc(file_tfplugin6, 17);
 
 /**
  * @generated from message tfplugin6.StopProviderResponse
@@ -616,7 +649,7 @@ export type StopProviderResponse = Message<"tfplugin6.StopProviderResponse"> & {
  * Use `create(StopProviderResponseSchema)` to create a new message.
  */
 export const StopProviderResponseSchema: GenMessage<StopProviderResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 17);
+  messageDesc(file_tfplugin6, 18);
 
 /**
  * @generated from message tfplugin6.ValidateResourceConfigRequest
@@ -643,7 +676,7 @@ export type ValidateResourceConfigRequest = Message<"tfplugin6.ValidateResourceC
  * Use `create(ValidateResourceConfigRequestSchema)` to create a new message.
  */
 export const ValidateResourceConfigRequestSchema: GenMessage<ValidateResourceConfigRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 18);
+  messageDesc(file_tfplugin6, 19);
 
 /**
  * @generated from message tfplugin6.UpgradeResourceStateRequest
@@ -670,7 +703,7 @@ export type UpgradeResourceStateRequest = Message<"tfplugin6.UpgradeResourceStat
  * Use `create(UpgradeResourceStateRequestSchema)` to create a new message.
  */
 export const UpgradeResourceStateRequestSchema: GenMessage<UpgradeResourceStateRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 19);
+  messageDesc(file_tfplugin6, 20);
 
 /**
  * Field 2, the flatmap format of states older than Terraform 0.12, is not supported.
@@ -689,7 +722,7 @@ export type UpgradeResourceStateRequest_RawState = Message<"tfplugin6.UpgradeRes
  * Use `create(UpgradeResourceStateRequest_RawStateSchema)` to create a new message.
  */
 export const UpgradeResourceStateRequest_RawStateSchema: GenMessage<UpgradeResourceStateRequest_RawState> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 19, 0);
+  messageDesc(file_tfplugin6, 20, 0);
 
 /**
  * @generated from message tfplugin6.UpgradeResourceStateResponse
@@ -711,7 +744,7 @@ export type UpgradeResourceStateResponse = Message<"tfplugin6.UpgradeResourceSta
  * Use `create(UpgradeResourceStateResponseSchema)` to create a new message.
  */
 export const UpgradeResourceStateResponseSchema: GenMessage<UpgradeResourceStateResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 20);
+  messageDesc(file_tfplugin6, 21);
 
 /**
  * @generated from message tfplugin6.ReadResourceRequest
@@ -738,7 +771,7 @@ export type ReadResourceRequest = Message<"tfplugin6.ReadResourceRequest"> & {
  * Use `create(ReadResourceRequestSchema)` to create a new message.
  */
 export const ReadResourceRequestSchema: GenMessage<ReadResourceRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 21);
+  messageDesc(file_tfplugin6, 22);
 
 /**
  * @generated from message tfplugin6.ReadResourceResponse
@@ -765,7 +798,7 @@ export type ReadResourceResponse = Message<"tfplugin6.ReadResourceResponse"> & {
  * Use `create(ReadResourceResponseSchema)` to create a new message.
  */
 export const ReadResourceResponseSchema: GenMessage<ReadResourceResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 22);
+  messageDesc(file_tfplugin6, 23);
 
 /**
  * Field 3, the engine's proposed state, is ignored. The engine merges prior and configured values by rules that do not
@@ -800,7 +833,7 @@ export type PlanResourceChangeRequest = Message<"tfplugin6.PlanResourceChangeReq
  * Use `create(PlanResourceChangeRequestSchema)` to create a new message.
  */
 export const PlanResourceChangeRequestSchema: GenMessage<PlanResourceChangeRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 23);
+  messageDesc(file_tfplugin6, 24);
 
 /**
  * @generated from message tfplugin6.PlanResourceChangeResponse
@@ -832,7 +865,7 @@ export type PlanResourceChangeResponse = Message<"tfplugin6.PlanResourceChangeRe
  * Use `create(PlanResourceChangeResponseSchema)` to create a new message.
  */
 export const PlanResourceChangeResponseSchema: GenMessage<PlanResourceChangeResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 24);
+  messageDesc(file_tfplugin6, 25);
 
 /**
  * @generated from message tfplugin6.ApplyResourceChangeRequest
@@ -869,7 +902,7 @@ export type ApplyResourceChangeRequest = Message<"tfplugin6.ApplyResourceChangeR
  * Use `create(ApplyResourceChangeRequestSchema)` to create a new message.
  */
 export const ApplyResourceChangeRequestSchema: GenMessage<ApplyResourceChangeRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 25);
+  messageDesc(file_tfplugin6, 26);
 
 /**
  * @generated from message tfplugin6.ApplyResourceChangeResponse
@@ -896,7 +929,7 @@ export type ApplyResourceChangeResponse = Message<"tfplugin6.ApplyResourceChange
  * Use `create(ApplyResourceChangeResponseSchema)` to create a new message.
  */
 export const ApplyResourceChangeResponseSchema: GenMessage<ApplyResourceChangeResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 26);
+  messageDesc(file_tfplugin6, 27);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateRequest
@@ -918,7 +951,7 @@ export type ImportResourceStateRequest = Message<"tfplugin6.ImportResourceStateR
  * Use `create(ImportResourceStateRequestSchema)` to create a new message.
  */
 export const ImportResourceStateRequestSchema: GenMessage<ImportResourceStateRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 27);
+  messageDesc(file_tfplugin6, 28);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateResponse
@@ -940,7 +973,7 @@ export type ImportResourceStateResponse = Message<"tfplugin6.ImportResourceState
  * Use `create(ImportResourceStateResponseSchema)` to create a new message.
  */
 export const ImportResourceStateResponseSchema: GenMessage<ImportResourceStateResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 28);
+  messageDesc(file_tfplugin6, 29);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateResponse.ImportedResource
@@ -967,7 +1000,7 @@ export type ImportResourceStateResponse_ImportedResource = Message<"tfplugin6.Im
  * Use `create(ImportResourceStateResponse_ImportedResourceSchema)` to create a new message.
  */
 export const ImportResourceStateResponse_ImportedResourceSchema: GenMessage<ImportResourceStateResponse_ImportedResource> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 28, 0);
+  messageDesc(file_tfplugin6, 29, 0);
 
 /**
  * @generated from message tfplugin6.MoveResourceStateRequest
@@ -989,7 +1022,7 @@ export type MoveResourceStateRequest = Message<"tfplugin6.MoveResourceStateReque
  * Use `create(MoveResourceStateRequestSchema)` to create a new message.
  */
 export const MoveResourceStateRequestSchema: GenMessage<MoveResourceStateRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 29);
+  messageDesc(file_tfplugin6, 30);
 
 /**
  * @generated from message tfplugin6.MoveResourceStateResponse
@@ -1011,7 +1044,7 @@ export type MoveResourceStateResponse = Message<"tfplugin6.MoveResourceStateResp
  * Use `create(MoveResourceStateResponseSchema)` to create a new message.
  */
 export const MoveResourceStateResponseSchema: GenMessage<MoveResourceStateResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 30);
+  messageDesc(file_tfplugin6, 31);
 
 /**
  * @generated from message tfplugin6.DataSourceRequest
@@ -1033,7 +1066,7 @@ export type DataSourceRequest = Message<"tfplugin6.DataSourceRequest"> & {
  * Use `create(DataSourceRequestSchema)` to create a new message.
  */
 export const DataSourceRequestSchema: GenMessage<DataSourceRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 31);
+  messageDesc(file_tfplugin6, 32);
 
 /**
  * @generated from message tfplugin6.ReadDataSourceResponse
@@ -1055,7 +1088,7 @@ export type ReadDataSourceResponse = Message<"tfplugin6.ReadDataSourceResponse">
  * Use `create(ReadDataSourceResponseSchema)` to create a new message.
  */
 export const ReadDataSourceResponseSchema: GenMessage<ReadDataSourceResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 32);
+  messageDesc(file_tfplugin6, 33);
 
 /**
  * @generated from message tfplugin6.GetFunctionsResponse
@@ -1077,7 +1110,7 @@ export type GetFunctionsResponse = Message<"tfplugin6.GetFunctionsResponse"> & {
  * Use `create(GetFunctionsResponseSchema)` to create a new message.
  */
 export const GetFunctionsResponseSchema: GenMessage<GetFunctionsResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 33);
+  messageDesc(file_tfplugin6, 34);
 
 /**
  * @generated from message tfplugin6.CallFunctionRequest
@@ -1099,7 +1132,7 @@ export type CallFunctionRequest = Message<"tfplugin6.CallFunctionRequest"> & {
  * Use `create(CallFunctionRequestSchema)` to create a new message.
  */
 export const CallFunctionRequestSchema: GenMessage<CallFunctionRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 34);
+  messageDesc(file_tfplugin6, 35);
 
 /**
  * @generated from message tfplugin6.CallFunctionResponse
@@ -1121,7 +1154,7 @@ export type CallFunctionResponse = Message<"tfplugin6.CallFunctionResponse"> & {
  * Use `create(CallFunctionResponseSchema)` to create a new message.
  */
 export const CallFunctionResponseSchema: GenMessage<CallFunctionResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 35);
+  messageDesc(file_tfplugin6, 36);
 
 /**
  * @generated from message tfplugin6.CallFunctionResponse.FunctionError
@@ -1138,7 +1171,7 @@ export type CallFunctionResponse_FunctionError = Message<"tfplugin6.CallFunction
  * Use `create(CallFunctionResponse_FunctionErrorSchema)` to create a new message.
  */
 export const CallFunctionResponse_FunctionErrorSchema: GenMessage<CallFunctionResponse_FunctionError> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 35, 0);
+  messageDesc(file_tfplugin6, 36, 0);
 
 /**
  * @generated from enum tfplugin6.Severity

@@ -136,7 +136,11 @@ function mergeDeclarations(
   const resources = [...indexByName(inOrder, (resource) => resource.address, "resource", report).values()];
   const generated = generateModuleInterface(found.circuits);
   const calls = [...circuits.flatMap((lowered) => lowered.calls), ...found.modules];
-  const allLocals = [...generated.locals, ...circuits.map((lowered) => lowered.hosts), ...found.locals];
+  const allLocals = [
+    ...generated.locals,
+    ...circuits.flatMap((lowered) => [lowered.hosts, ...lowered.callLocals]),
+    ...found.locals,
+  ];
   const locals = indexByName(allLocals, (local) => local.name, "local value", report);
   const cycles = findCycles(resources, locals.values());
   cycles.diagnostics.forEach(report);

@@ -30,6 +30,12 @@ export const factsType = "conn3x_facts";
 /** Returns the name of the generated local value that holds the hosts of a circuit. */
 export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
 
+/** Returns the name of the generated local value that holds the hosts and logins that a circuit passes to modules. */
+export const moduleHostsLocalName = (circuit: string): string => `conn3x_${circuit}__module_hosts`;
+
+/** Returns the name of the generated local value that lists the host names of a circuit in rollout order. */
+export const orderedHostsLocalName = (circuit: string): string => `conn3x_${circuit}__ordered_hosts`;
+
 /** The name of the generated local value that holds all hosts passed to a module by the calling circuit. */
 export const inheritedHostsLocalName = "conn3x_hosts";
 

@@ -81,3 +81,17 @@ export {
   removesObject,
 } from "./objects/object-removal.ts";
 export type { SharedParts } from "../resources/framework/claim.ts";
+
+// The `ssh_settings` attribute, for the layers that exchange objects with an external engine.
+export {
+  collapseSshBlock,
+  collapseSshPath,
+  conflictingLoginFormsError,
+  expandSshSettings,
+  getSshSettings,
+  sshSettingsName,
+  sshSettingsSchema,
+  storesSshSettings,
+  toSshBlock,
+  withSshSettings,
+} from "../host/login/index.ts";

@@ -4,6 +4,7 @@ import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { SourceFile } from "../diagnostics/source.ts";
+import { expandSshSettings, storesSshSettings } from "../host/login/index.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import { parseExpression } from "../lang/hcl/parse/parse.ts";
 import type { InstanceKey } from "../values/address.ts";
@@ -88,12 +89,15 @@ function loadStateValues(
   for (const [address, resource] of resources) {
     const type = types.get(resource.type);
     if (type === undefined) continue;
-    values.declare(address, inferExpansion(resource), type.objectType);
+    const [first] = resource.instances.values();
+    const usesSshSettings = first !== undefined && storesSshSettings(first.attributes);
+    values.declare(address, inferExpansion(resource), type.objectType, usesSshSettings);
     for (const { key, attributes, sensitivePaths } of resource.instances.values()) {
       const read = fromJson(parseJson(attributes), type.objectType);
       if (isConversionError(read)) continue;
-      const marks = [...readSensitivePaths(sensitivePaths), ...findSensitivePaths(type, read.value)];
-      values.set(address, key, markPaths(read.value, withDerivedMarks(type.schema, marks)));
+      const object = expandSshSettings(read.value);
+      const marks = [...readSensitivePaths(sensitivePaths), ...findSensitivePaths(type, object)];
+      values.set(address, key, markPaths(object, withDerivedMarks(type.schema, marks)));
     }
   }
   return values;

@@ -40,7 +40,10 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
-      Object.entries(schema.attributes).filter(([name]) => names.includes(name) === isResourceOnly),
+      // Only compiled modules set `ssh_settings`, so the language reference describes it.
+      Object.entries(schema.attributes).filter(
+        ([name]) => name !== "ssh_settings" && names.includes(name) === isResourceOnly,
+      ),
     ),
   });
   return { block: select(false), resourceOnly: select(true) };

@@ -4,15 +4,20 @@
  */
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
-import type { ModuleCallDeclaration } from "../declare/declaration.ts";
-import { hostsLocalName, resourceName } from "../generated-names.ts";
+import type { CircuitDeclaration, ModuleCallDeclaration } from "../declare/declaration.ts";
+import {
+  hostsLocalName,
+  moduleHostsLocalName,
+  orderedHostsLocalName,
+  resourceName,
+} from "../generated-names.ts";
 import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/ssh-block.ts";
 import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
 import type { StepCompileContext } from "../lower/step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
-import type { ModuleCall } from "../model.ts";
+import type { ModuleCall, NamedExpression } from "../model.ts";
 import { createCallScope, resolveForAllHosts } from "./module-call-scope.ts";
 import {
   buildAllHosts,
@@ -46,7 +51,7 @@ export function lowerCall(
     inputs: new Map([
       ...[...call.inputs].map(([variable, value]) => [variable, resolve(value, variable)] as const),
       [whenVariable, buildWhenValue(declared, scope, context)],
-      [callVariable, buildCallValue(declared, scope, context)],
+      [callVariable, buildCallValue(declared, circuit)],
     ]),
     dependsOn,
     member: {
@@ -75,21 +80,45 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Syntax
 /**
  * Builds the value of the `conn3x_call` input variable, which passes the hosts and their SSH settings to the module.
  */
-function buildCallValue(
-  call: ModuleCallDeclaration,
-  scope: CircuitNameScope,
-  context: StepCompileContext,
-): Expression {
-  const { circuit } = context;
+function buildCallValue(call: ModuleCallDeclaration, circuit: CircuitDeclaration): Expression {
   const build = buildAt(call.nameRange);
+  const names = hasOwnOrder(circuit)
+    ? build.path("local", orderedHostsLocalName(circuit.name))
+    : buildOrderedHostNames(circuit, build);
   const notifies = call.notify.length > 0;
   return build.object({
     circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
-    names: call.runOnce ? buildFirstHostName(circuit, build) : buildOrderedHostNames(circuit, build),
+    names: call.runOnce ? buildFirstHostName(circuit, build, names) : names,
     notifies:
       circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),
-    hosts: buildMapByHost(buildAllHosts(circuit, build), buildHostForModule(scope, context, build), build),
+    hosts: build.path("local", moduleHostsLocalName(circuit.name)),
   });
+}
+
+const hasOwnOrder = ({ isCalled, fleet }: CircuitDeclaration): boolean =>
+  !isCalled && fleet.rollout?.first !== undefined;
+
+/** Builds the local values that all module calls of a circuit share. A circuit without module calls has none. */
+export function buildCallLocals(context: StepCompileContext): readonly NamedExpression[] {
+  const { circuit, facts } = context;
+  const [first] = circuit.calls;
+  if (first === undefined) return [];
+  const range = first.nameRange;
+  const build = buildAt(range);
+  const host = buildHostForModule(createCallScope(first, circuit, facts), context, build);
+  const hosts = buildMapByHost(buildAllHosts(circuit, build), host, build);
+  return [
+    { name: moduleHostsLocalName(circuit.name), expression: hosts, range },
+    ...(hasOwnOrder(circuit)
+      ? [
+          {
+            name: orderedHostsLocalName(circuit.name),
+            expression: buildOrderedHostNames(circuit, build),
+            range,
+          },
+        ]
+      : []),
+  ];
 }
 
 function buildHostForModule(

@@ -3,7 +3,7 @@
  * changes back to the caller.
  */
 
-import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host/login/index.ts";
+import { jumpHostSecrets, jumpHostSettingNames } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { inheritedHostsLocalName } from "../generated-names.ts";
@@ -61,27 +61,9 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
         build.object({}),
       ),
     ],
-    locals: [{ name: inheritedHostsLocalName, expression: buildInheritedHosts(build), range }],
+    locals: [{ name: inheritedHostsLocalName, expression: build.path("var", callVariable, "hosts"), range }],
     outputs: [{ ...plain, name: changesOutput, description, expression: buildChangesByHost(called, build) }],
   };
-}
-
-/**
- * Builds the map of hosts that a module inherits from its caller. SSH settings that the caller omits default to null.
- */
-function buildInheritedHosts(build: SyntaxNodeBuilder): Expression {
-  const unset = build.object({
-    ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nullValue()])),
-    bastion: build.tuple([]),
-  });
-  const ssh = build.call("merge", unset, build.path("host", "ssh"));
-  return build.forObject({
-    keyName: "name",
-    valueName: "host",
-    collection: build.path("var", callVariable, "hosts"),
-    key: build.path("name"),
-    value: build.call("merge", build.path("host"), build.object({ ssh })),
-  });
 }
 
 /**

@@ -115,6 +115,8 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
    * The `run_on` argument, which delegates the step to another host. It is a host name or an object with SSH settings.
    */
   readonly runOn: Expression | undefined;
+  /** The attributes that the value of `run_on` may have, if its type is known at compile time. */
+  readonly runOnAttributes?: ReadonlySet<string> | undefined;
   readonly drift: Block | undefined;
   readonly retries: RetrySettings | undefined;
   readonly ignoreErrors: Expression | undefined;

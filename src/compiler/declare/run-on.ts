@@ -19,21 +19,34 @@ import {
   literalKey,
   literalString,
 } from "../hosts/literal-expressions.ts";
-import { circuitHostTarget, externalHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
+import {
+  circuitHostTarget,
+  externalHostTarget,
+  inheritLogin,
+  type SshTargetHost,
+} from "../hosts/ssh-block.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import type { CircuitNameScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
-/** Returns the host that `run_on` delegates a step to. Reports an error if the value is invalid. */
+/**
+ * Returns the host that `run_on` delegates a step to. Reports an error if the value is invalid.
+ *
+ * @param attributes the attributes that the value may have, if its type is known at compile time
+ */
 export function resolveRunOn(
   runOn: Expression,
   hosts: NormalisedHosts,
   scope: CircuitNameScope,
   report: DiagnosticCallback,
+  attributes?: ReadonlySet<string>,
 ): SshTargetHost {
-  if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report);
-  const outside = externalHostTarget(hosts, scope.host);
+  if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report, attributes);
+  const outside: SshTargetHost = {
+    ...externalHostTarget(hosts, scope.host),
+    address: (build) => build.broken(),
+  };
   if (runOn.kind === "object" && runOn.items.every(({ key }) => literalKey(key) !== undefined)) {
     return { ...outside, ...resolveRunOnObject(runOn, scope, report) };
   }
@@ -69,25 +82,24 @@ export function resolveRunOn(
   const here = buildAt(runOn);
   const named = here.index(all(here), here.call("coalesce", resolved, scope.hostName(here)));
   const target = here.call("try", named, resolved);
+  // One unknown setting in an inherited login would make the result of `try` or `can` unknown. In a module, these
+  // functions therefore receive only the address or the name.
+  const namedAddress = here.object({ address: here.attributeOf(named, "address") });
   return {
-    address: (build) => build.attributeOf(target, "address"),
-    setting: (name, build) => ({
-      expression: build.call(
-        "try",
-        build.attributeOf(hosts.areInherited ? resolved : target, name),
-        build.nullValue(),
-      ),
-      nonNull: false,
-    }),
-    ...(hosts.areInherited && {
-      inheritedSetting: (name, build) => {
-        const fromNamedHost = circuitHostTarget(hosts, () => named).inheritedSetting!(name, build);
-        const otherwise = outside.inheritedSetting!(name, build);
-        return {
-          ...otherwise,
-          expression: build.call("try", fromNamedHost.expression, otherwise.expression),
-        };
-      },
+    address: (build) =>
+      build.attributeOf(hosts.areInherited ? here.call("try", namedAddress, resolved) : target, "address"),
+    setting(name, build) {
+      if (attributes?.has(name) === false && !hosts.settings.has(name)) return undefined;
+      const value = build.attributeOf(hosts.areInherited ? resolved : target, name);
+      return { expression: build.call("try", value, build.nullValue()), nonNull: false };
+    },
+    ...inheritLogin(hosts, (build) => {
+      const name = build.attributeOf(named, "name");
+      const host = build.index(all(build), build.call("try", name, scope.hostName(build)));
+      return build.index(
+        host,
+        build.conditional(build.call("can", name), build.string("ssh"), build.string("circuit_ssh")),
+      );
     }),
   };
 }

@@ -3,7 +3,12 @@ import { basename } from "node:path";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { isGeneratedName } from "../calls/module-interface-names.ts";
-import { hostsLocalName, inheritedHostsLocalName } from "../generated-names.ts";
+import {
+  hostsLocalName,
+  inheritedHostsLocalName,
+  moduleHostsLocalName,
+  orderedHostsLocalName,
+} from "../generated-names.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
@@ -43,10 +48,13 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   const circuit = configuration.circuits.find((one) => one.range === block.header);
   if (circuit === undefined) return [];
   const hosts = configuration.locals.get(hostsLocalName(circuit.name))!;
+  const forCalls = [moduleHostsLocalName, orderedHostsLocalName].flatMap(
+    (getName) => configuration.locals.get(getName(circuit.name)) ?? [],
+  );
   const isFirstCalled = circuit === configuration.circuits.find(({ isCalled }) => isCalled);
   return [
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
-    localsBlock(hosts),
+    localsBlock(hosts, ...forCalls),
     ...buildMemberBlocks(circuit, configuration),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
   ].map((compiled) => ({ block: compiled, origin: formatOrigin(compiled) }));

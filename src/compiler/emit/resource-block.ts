@@ -1,5 +1,8 @@
 /** @module Converts compiled resources, module calls, values and moves to HCL blocks for output. */
+
+import { sshSettingsName } from "../../host/login/index.ts";
 import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type {
   ModuleCall,
@@ -20,8 +23,21 @@ export function resourceBlock(resource: Resource): Block {
   if (forEach !== undefined) items.push(build.attribute("for_each", forEach));
   if (count !== undefined) items.push(build.attribute("count", count));
   items.push(...body.items);
-  if (lifecycle !== undefined) items.push(build.block("lifecycle", lifecycle.items));
+  if (lifecycle !== undefined) items.push(build.block("lifecycle", inLoginForm(lifecycle, body)));
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
+}
+
+/** Returns the items of a `lifecycle` block. `ignore_changes` must name the login as the resource's body does. */
+function inLoginForm(lifecycle: HclBody, body: HclBody): HclBody["items"] {
+  if (!body.items.some((item) => item.kind === "attribute" && item.name === sshSettingsName))
+    return lifecycle.items;
+  const rename = (node: Expression) =>
+    node.kind === "variable" && node.name === "ssh" ? { ...node, name: sshSettingsName } : undefined;
+  return lifecycle.items.map((item) =>
+    item.kind === "attribute" && item.name === "ignore_changes"
+      ? { ...item, expression: rewriteExpression(item.expression, rename) }
+      : item,
+  );
 }
 
 /**
@@ -65,10 +81,13 @@ export function valueBlock(value: VariableBlock | OutputBlock): Block {
   return withLabels(block, [value.name]);
 }
 
-/** Builds a `locals` block that defines a single local value. */
-export const localsBlock = (local: NamedExpression): Block => {
-  const build = buildAt(local.range);
-  return build.block("locals", [build.attribute(local.name, local.expression)]);
+/** Builds a `locals` block that has the source range of its first value. */
+export const localsBlock = (first: NamedExpression, ...others: readonly NamedExpression[]): Block => {
+  const build = buildAt(first.range);
+  return build.block(
+    "locals",
+    [first, ...others].map(({ name, expression }) => build.attribute(name, expression)),
+  );
 };
 
 /** Builds a `moved` block. */

@@ -13,14 +13,16 @@ import {
   type JumpHostSettingName,
   jumpPathSettings,
   plainSettings,
+  sshSettingsName,
 } from "../../host/login/index.ts";
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { findJumpHostSettings } from "../declare/bastions.ts";
 import type { SshDeclaration } from "../declare/declaration.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
 import { type CircuitNameScope, createCircuitScope } from "../lower/scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type { NormalisedHosts } from "./hosts.ts";
+import { buildInheritedSetting, mergeInheritedLogin } from "./inherited-login.ts";
 import { isNeverNull, isNullLiteral } from "./literal-expressions.ts";
 import {
   buildBastionBlocks,
@@ -50,6 +52,8 @@ export interface SshTargetHost {
   readonly address: (build: SyntaxNodeBuilder) => Expression;
   /** Returns the value of an SSH setting from the host's definition, or undefined if the host does not set it. */
   readonly setting: (name: string, build: SyntaxNodeBuilder) => SshSettingCandidate | undefined;
+  /** Returns the caller's login as one object. This function is defined only inside modules. */
+  readonly inheritedLogin?: (build: SyntaxNodeBuilder) => Expression;
   /**
    * Returns an SSH setting that a module inherits from its caller. `name` is a non-secret setting, or `login` for the
    * key under which the provider stores the caller's secrets. This function is defined only inside modules.
@@ -59,21 +63,23 @@ export interface SshTargetHost {
 
 /**
  * Builds the `ssh` block of a resource. Secrets are left out, and the block refers to them by a key in the provider's
- * `circuit_logins` map.
+ * `circuit_logins` map. In a module that runs on its caller's hosts, it builds the `ssh_settings` argument instead.
  *
  * @param entry an expression for that key
  * @param origin the source range to assign to the block
  * @param report receives errors in the step's or handler's own settings. {@link checkCircuitLogin} checks the settings
  *   of the enclosing `circuit` block.
  */
-export function buildLoginBlock(
+export function buildLogin(
   sources: SshSettingSources,
   entry: Expression | undefined,
   scope: CircuitNameScope,
   origin: SourceRange,
   report: DiagnosticCallback,
-): Block {
+): Attribute | Block {
   const build = buildAt(origin);
+  if (sources.host?.inheritedLogin !== undefined)
+    return build.attribute(sshSettingsName, buildLoginObject(sources, entry, scope, build, report));
   const address = sources.host?.address(build) ?? build.nullValue();
   const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, report);
   return build.block("ssh", [
@@ -82,15 +88,33 @@ export function buildLoginBlock(
   ]);
 }
 
-/** Builds an object with the non-secret SSH settings to pass to a module. The host address is not included. */
+/** Builds an object with the address and the non-secret SSH settings, in the form of `ssh_settings`. */
 export function buildLoginObject(
   sources: SshSettingSources,
   entry: Expression | undefined,
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
+  report: DiagnosticCallback = () => undefined,
 ): Expression {
-  const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, () => undefined);
-  return build.object({ ...settings, ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }) });
+  const resolve = (from: SshSettingSources, login: Expression | undefined): Record<string, Expression> => {
+    const { settings, jumpHosts } = resolveNonSecretLogin(from, login, scope, build, report);
+    const address = from.host?.address(build);
+    return {
+      ...(address && !isNullLiteral(address) && { address }),
+      ...settings,
+      ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }),
+    };
+  };
+  const resolved = resolve(sources, entry);
+  const { host } = sources;
+  if (host?.inheritedLogin === undefined) return build.object(resolved);
+  const login = host.inheritedLogin(build);
+  const caller = { ...host, address: () => build.attributeOf(login, "address"), setting: () => undefined };
+  const inherited = resolve(
+    { member: undefined, host: caller, circuit: undefined },
+    host.inheritedSetting?.("login", build).expression,
+  );
+  return mergeInheritedLogin(login, resolved, inherited, build);
 }
 
 /** Resolves the non-secret SSH settings and jump hosts of a connection, which are safe to store in the state. */
@@ -231,7 +255,8 @@ export const circuitHostTarget = (
   hosts: NormalisedHosts,
   host: (build: SyntaxNodeBuilder) => Expression,
 ): SshTargetHost => ({
-  address: (build) => build.attributeOf(host(build), "address"),
+  address: (build) =>
+    build.attributeOf(hosts.areInherited ? build.attributeOf(host(build), "ssh") : host(build), "address"),
   setting: (name, build) =>
     hosts.settings.has(name)
       ? {
@@ -240,13 +265,7 @@ export const circuitHostTarget = (
           jumpHostSettings: hosts.jumpHostSettings,
         }
       : undefined,
-  ...(hosts.areInherited && {
-    inheritedSetting: (name, build) => ({
-      expression: build.attributeOf(build.attributeOf(host(build), "ssh"), name),
-      nonNull: name === "bastion",
-      jumpHostSettings: hosts.jumpHostSettings,
-    }),
-  }),
+  ...inheritLogin(hosts, (build) => build.attributeOf(host(build), "ssh")),
 });
 
 /**
@@ -259,20 +278,29 @@ export const externalHostTarget = (
   hosts: NormalisedHosts,
   host: (build: SyntaxNodeBuilder) => Expression,
 ): SshTargetHost => ({
-  address: (build) => build.broken(),
+  address: (build) => build.nullValue(),
   setting: () => undefined,
-  ...(hosts.areInherited && {
-    inheritedSetting: (name, build) => ({
-      expression: build.call(
-        "try",
-        build.attributeOf(build.attributeOf(host(build), "circuit_ssh"), name),
-        build.nullValue(),
-      ),
-      nonNull: false,
-      jumpHostSettings: hosts.jumpHostSettings,
-    }),
-  }),
+  ...inheritLogin(hosts, (build) => build.attributeOf(host(build), "circuit_ssh")),
 });
+
+/**
+ * Returns the accessors for the login that a module inherits from its caller, or an empty object outside such a module.
+ *
+ * @param login builds the expression for the caller's login
+ */
+export const inheritLogin = (
+  { areInherited, jumpHostSettings }: NormalisedHosts,
+  login: (build: SyntaxNodeBuilder) => Expression,
+): Pick<SshTargetHost, "inheritedLogin" | "inheritedSetting"> =>
+  areInherited
+    ? {
+        inheritedLogin: login,
+        inheritedSetting: (name, build) => ({
+          ...buildInheritedSetting(login(build), name, build),
+          jumpHostSettings,
+        }),
+      }
+    : {};
 
 /**
  * Builds an expression that selects the first non-null value, or null if all values are null. Returns undefined if the

@@ -9,7 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
-import { lowerCall } from "../calls/compile-module-call.ts";
+import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
 import { checkNotSensitive } from "../check/sensitive-hosts.ts";
@@ -48,6 +48,8 @@ export interface CircuitCompileResult {
   readonly circuit: Circuit;
   /** The generated local value that holds the normalised `hosts` argument of the `circuit` block. */
   readonly hosts: NamedExpression;
+  /** The generated local values that the module calls of the `circuit` block share. */
+  readonly callLocals: readonly NamedExpression[];
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
   /** The SSH secrets to add to the provider's `circuit_logins` setting. Each expression evaluates to a map. */
@@ -135,6 +137,7 @@ export function lowerCircuit(
       ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
+    callLocals: buildCallLocals(context),
     logins: secrets.entries,
     current: describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule }),
     resources,
@@ -176,7 +179,7 @@ function withCircuitDependencyRanges(
 }
 
 /**
- * Infers which SSH settings each `ssh = <expression>` argument may contain, and records their names on the declaration.
+ * Infers which SSH settings each `ssh = <expression>` or `run_on` argument may contain, and records their names on the declaration.
  */
 function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
@@ -185,7 +188,10 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
   };
   return {
     ...shaped(circuit),
-    steps: circuit.steps.map(shaped),
+    steps: circuit.steps.map((step) => ({
+      ...shaped(step),
+      runOnAttributes: step.runOn && inferShape(step.runOn, values)?.attributes,
+    })),
     handlers: circuit.handlers.map(shaped),
   };
 }

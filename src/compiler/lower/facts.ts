@@ -5,7 +5,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
-import { buildLoginBlock, circuitHostTarget } from "../hosts/ssh-block.ts";
+import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import type { Resource } from "../model.ts";
 import { collectBodyExpressions } from "./expressions.ts";
 import { visitExpression } from "./rewrite-expression.ts";
@@ -52,7 +52,7 @@ export function lowerFacts(
   const scope = createHostScope({ circuit, where: "the circuit", steps: new Map(), facts });
   const sources = { member: undefined, host: circuitHostTarget(hosts, scope.host), circuit: circuit.ssh };
   const entry = secrets.entry(undefined, sources, scope, build);
-  const login = buildLoginBlock(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
+  const login = buildLogin(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
   const decidesInstances = [...circuit.steps, ...circuit.calls].some(
     ({ forEach }) => forEach && findFactsReference(forEach),
   );

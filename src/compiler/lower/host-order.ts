@@ -2,10 +2,12 @@
  * @module Builds the expressions that sort hosts into rollout order. A `run_once` step must run on the first host in
  * that order, so that it finishes before any host reaches the later steps.
  */
+
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
+import { literalString } from "../hosts/literal-expressions.ts";
 import type { SyntaxNodeBuilder } from "./syntax-builder.ts";
 
 const buildHostsReference = ({ name }: CircuitDeclaration, build: SyntaxNodeBuilder): Expression =>
@@ -34,13 +36,25 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Syntax
     valueName: "host",
     collection: hosts,
     value: build.path("name"),
-    condition: buildPatternMatch(build),
+    condition: hasOnlyPlainNames(first)
+      ? build.call("contains", buildNameAndGroups(build), build.path("pattern"))
+      : buildPatternMatch(build),
   });
   const named = build.forTuple({ valueName: "pattern", collection: first, value: matchingNames });
   // If `rollout.first` is null or invalid, treat it as an empty list. Invalid values are reported later, when the
   // rollout is evaluated.
   const orNone = build.call("try", named, build.tuple([]));
   return build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
+}
+
+/** Checks whether `rollout.first` is a literal list of host and group names, which need no pattern matching. */
+const hasOnlyPlainNames = (first: Expression): boolean =>
+  first.kind === "tuple" &&
+  first.items.every((item) => /^(?!all$)[A-Za-z][\w.-]*$/.test(literalString(item) ?? ""));
+
+function buildNameAndGroups(build: SyntaxNodeBuilder): Expression {
+  const groups = build.call("try", build.path("host", "groups"), build.tuple([]));
+  return build.call("flatten", build.tuple([build.path("name"), groups]));
 }
 
 /**
@@ -63,10 +77,9 @@ function buildPatternMatch(build: SyntaxNodeBuilder): Expression {
     (text, [from, to]) => build.call("replace", text, build.string(from), build.string(to)),
     pattern,
   );
-  const groups = build.call("try", build.path("host", "groups"), build.tuple([]));
   const matches = build.forTuple({
     valueName: "one",
-    collection: build.call("flatten", build.tuple([build.path("name"), groups])),
+    collection: buildNameAndGroups(build),
     value: build.call("can", build.call("regex", build.template("^", regex, "$"), build.path("one"))),
   });
   return build.conditional(
@@ -79,10 +92,16 @@ function buildPatternMatch(build: SyntaxNodeBuilder): Expression {
 /**
  * Builds a list that contains only the name of the first host in rollout order, such as `["web1"]`. The list is empty
  * if there are no hosts.
+ *
+ * @param names an expression for all host names in rollout order
  */
-export function buildFirstHostName(circuit: CircuitDeclaration, build: SyntaxNodeBuilder): Expression {
+export function buildFirstHostName(
+  circuit: CircuitDeclaration,
+  build: SyntaxNodeBuilder,
+  names = buildOrderedHostNames(circuit, build),
+): Expression {
   const count = build.call("min", build.number(1), build.call("length", buildHostsReference(circuit, build)));
-  return build.call("slice", buildOrderedHostNames(circuit, build), build.number(0), count);
+  return build.call("slice", names, build.number(0), count);
 }
 
 /**

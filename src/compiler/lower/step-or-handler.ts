@@ -19,7 +19,7 @@ import { hostsLocalName, resourceName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal-expressions.ts";
 import type { CircuitSshSecrets } from "../hosts/secrets.ts";
-import { buildLoginBlock, circuitHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
+import { buildLogin, circuitHostTarget, type SshTargetHost } from "../hosts/ssh-block.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
@@ -60,6 +60,7 @@ export interface ExecutionOrderPosition {
 
 const misplacedAdvice = {
   ssh: 'The "ssh" block belongs directly in the step or handler. Move it up one level.',
+  ssh_settings: 'Remove this setting. To change the login, add an "ssh" block to the step or handler.',
   when: 'The "when" argument belongs directly in the step. Move it up one level.',
   drift: 'The "drift" block belongs directly in the step. Move it up one level.',
   skipped: "Conn3x computes this attribute. Remove it.",
@@ -104,7 +105,7 @@ export function lowerStep(
   const host =
     step.runOn === undefined
       ? circuitHostTarget(hosts, scope.host)
-      : resolveRunOn(step.runOn, hosts, scope, report);
+      : resolveRunOn(step.runOn, hosts, scope, report, step.runOnAttributes);
   const resolved = resolveBody(
     withStepSettings(body, buildStepCondition(step, circuit), drift),
     scope,
@@ -318,8 +319,8 @@ function withLogin(
   const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
   const sources = { member: member.ssh, host, circuit: circuit.ssh };
   const entry = secrets.entry(member, sources, scope, buildAt(origin));
-  const login: Block = buildLoginBlock(sources, entry, scope, origin, report);
-  return { ...body, items: [...body.items, login] };
+  const login = buildLogin(sources, entry, scope, origin, report);
+  return login.kind === "block" ? { ...body, items: [...body.items, login] } : withAttribute(body, login);
 }
 
 const unsupportedOnRemoveError = (onRemove: Attribute, kind: ResourceTypeDeclaration): Diagnostic =>

@@ -2,6 +2,7 @@
  * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
  * for all objects on a host, so it is parsed and validated only once.
  */
+import { sshSettingsName } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
@@ -36,16 +37,16 @@ export function createStateUpgrader(): typeof upgradeState {
 }
 
 /**
- * Splits a resource's state JSON into the raw text of its `ssh` block and the remaining attributes. Returns undefined
+ * Splits a resource's state JSON into the raw text of its login and the remaining attributes. Returns undefined
  * if the text is not a JSON object.
  */
 function splitLogin(text: string): { readonly login: string; readonly rest: JsonObject } | undefined {
   const scanner = new JsonScanner(text);
   const rest = newJsonObject();
-  let login = "null";
+  let login = "";
   try {
     scanner.object((name) => {
-      if (name === "ssh") login = scanner.raw();
+      if (name === "ssh" || name === sshSettingsName) login += name + scanner.raw();
       else rest[name] = readNextJson(scanner);
     });
     scanner.finish();

@@ -1,5 +1,7 @@
 /** @module Converts stored objects of any schema version to values of the current schema. */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { expandSshSettings, sshSettingsName, sshSettingsSchema } from "../../host/login/index.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
@@ -52,7 +54,7 @@ export function decodeStoredObject(
   current: Json,
 ): StoredObjectUpgradeResult {
   const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
-  if ("value" in read) return validateStoredObject(type, schema, read.value);
+  if ("value" in read) return validateStoredObject(type, schema, expandSshSettings(read.value));
   return invalidObjectResult(
     type,
     `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`,
@@ -97,6 +99,9 @@ function normalizeSettings(schema: BlockSchema, json: Json): Json {
   // A later version of a plug-in may make a stored setting write-only.
   for (const [name, { writeOnly }] of attributeEntries(schema))
     normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
+  // As in the `ssh` block, settings that this version does not have are dropped.
+  if (isJsonObject(normalized[sshSettingsName]))
+    normalized[sshSettingsName] = normalizeSettings(sshSettingsSchema, normalized[sshSettingsName]);
   for (const [name, block] of Object.entries(schema.blocks))
     normalized[name] = normalizeBlock(block, json[name]);
   return normalized;

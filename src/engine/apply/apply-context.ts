@@ -73,6 +73,7 @@ export function storeInstance(
     private: response.private,
     dependencies: loaded?.dependencies ?? existing?.stored.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? existing?.stored.createBeforeDestroy ?? false,
+    usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);
   store.put(type.name, name, instance, module);
@@ -96,6 +97,7 @@ export function journalCreate(
     private: plannedPrivate,
     dependencies: loaded?.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? false,
+    usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);
   store.begin(type.name, name, instance, module);

@@ -94,7 +94,8 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   const { loaded, decided } = options;
   const values = new ResourceValueStore();
   for (const [address, expansion] of decided.expansions) {
-    values.declare(address, expansion, loaded.resources.get(address)!.type.objectType);
+    const { type, decoder } = loaded.resources.get(address)!;
+    values.declare(address, expansion, type.objectType, decoder.usesSshSettings);
   }
   for (const { resource, key, type, decision, planned, marks } of decided.others) {
     if (decision.action === "none") values.set(resource, key, markedObject(type, planned, marks));

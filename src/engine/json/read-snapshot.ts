@@ -2,7 +2,8 @@
  * @module Reads a snapshot, which is the output of `show -json` for a state or a plan from any engine.
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
-import { providerSchema } from "../../core/index.ts";
+
+import { expandSshSettings, providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -67,7 +68,10 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
       const type = textAt(resource, "type") ?? "";
       const schema = providerSchema.resources.get(type);
       const value = decodePlanValue(trees, schema === undefined ? unknownSchema : schemaType(schema));
-      return [textAt(resource, "address") ?? "", value] as const;
+      return [
+        textAt(resource, "address") ?? "",
+        schema === undefined ? value : expandSshSettings(value),
+      ] as const;
     });
   return { file, objects: new Map(objects), isPartial: fieldOf(json, "complete") === false };
 }

@@ -181,7 +181,7 @@ function expandInstances(
   problems.reportAll(diagnostics);
   if (expansion === undefined) return undefined;
   planning.expansions.set(address, expansion);
-  planning.values.declare(address, expansion, type.objectType);
+  planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings);
   const stored = planning.refreshed.get(address);
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
   return listInstanceKeys(expansion).map((key) => {

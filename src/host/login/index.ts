@@ -15,6 +15,22 @@ export {
   sharedSshSettings,
 } from "./setting-names.ts";
 
+// The `ssh_settings` attribute, which compiled modules set instead of an `ssh` block.
+export {
+  collapseSshBlock,
+  collapseSshPath,
+  conflictingLoginFormsError,
+  expandSshPath,
+  expandSshSettings,
+  getSshSettings,
+  sshSettingsAttribute,
+  sshSettingsName,
+  sshSettingsSchema,
+  storesSshSettings,
+  toSshBlock,
+  withSshSettings,
+} from "./ssh-settings-attribute.ts";
+
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";
 export {

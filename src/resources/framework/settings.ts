@@ -2,7 +2,7 @@
  * @module Declares the settings that all host resources share, such as the `ssh` block, `id` and `when`, as well as the
  * common `state` and `on_remove` settings.
  */
-import { sshBlock } from "../../host/login/index.ts";
+import { sshBlock, sshSettingsAttribute } from "../../host/login/index.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -63,6 +63,7 @@ export function buildHostResourceSchema(
         description:
           "Whether the step has been applied on this host. It stays true if `when` later becomes false. It is null if `when` is not set.",
       }),
+      ssh_settings: sshSettingsAttribute,
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({
         computed: true,

@@ -68,7 +68,10 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
     tags: fixture.tags.kind,
   }, async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
-    const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
+    // `ssh_settings` cannot be combined with the `ssh` block that these plans use.
+    const names = Object.keys(attributes).filter(
+      (name) => isConfigurable(attributes[name]!) && name !== "ssh_settings",
+    );
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
     const { ssh } = stage();
     const bastionLogin = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };

@@ -2,9 +2,12 @@
  * @module Passes the settings of a `module` block, such as `tags` and `run_once`, down to the steps inside the module.
  * This cannot happen at compile time, because each module is compiled independently of its callers.
  */
+
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import { sshSettingsName } from "../../../host/login/index.ts";
+import type { Attribute, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import type { SshSettingsArgument } from "../resources/setting-source-range.ts";
 
 /**
  * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls.
@@ -32,16 +35,9 @@ export function withCallSettings(
  * reported once, instead of for every step that inherits it.
  */
 function withLoginRanges(body: HclBody, ranges: ReadonlyMap<string, SourceRange>): HclBody {
-  const items = body.items.map((ssh) => {
-    if (ssh.kind !== "block" || ssh.type !== "ssh") return ssh;
-    const settings = ssh.body.items.map((item) => {
-      // The compiler gives inherited settings the same source position as the generated `ssh` block. Skip all other
-      // settings.
-      if (item.kind !== "attribute" || item.expression.start !== ssh.start) return item;
-      const { file, start, end } = ranges.get(item.name) ?? item.expression;
-      return { ...item, expression: { ...item.expression, file, start, end } };
-    });
-    return { ...ssh, body: { ...ssh.body, items: settings } };
-  });
+  const annotate = (argument: Attribute): SshSettingsArgument => ({ ...argument, inheritedRanges: ranges });
+  const items = body.items.map((item) =>
+    item.kind === "attribute" && item.name === sshSettingsName ? annotate(item) : item,
+  );
   return { ...body, items };
 }

@@ -2,6 +2,7 @@
  * @module Stores the resource attributes that expressions can read: planned values during planning, and actual values
  * during apply.
  */
+import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { type PackedValue, unpack } from "../../../values/packed-value.ts";
 import type { Type } from "../../../values/type.ts";
@@ -16,6 +17,7 @@ interface ResourceValueEntry {
   /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
   readonly instances: Map<InstanceKey, PackedValue>;
+  readonly usesSshSettings: boolean;
   /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
   /** The step's instances, keyed by host name and then by `for_each` key. The index is built on first use. */
@@ -26,13 +28,18 @@ interface ResourceValueEntry {
 export class ResourceValueStore implements ResourceValueReader {
   readonly #resources = new Map<string, ResourceValueEntry>();
 
-  /** Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value. */
-  declare(address: string, expansion: InstanceExpansion, objectType: Type): void {
+  /**
+   * Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value.
+   *
+   * @param usesSshSettings whether expressions find the login in `ssh_settings`, as they do under external engines
+   */
+  declare(address: string, expansion: InstanceExpansion, objectType: Type, usesSshSettings = false): void {
     this.#resources.set(address, {
       expansion,
       keys: new Set(listInstanceKeys(expansion)),
       pending: unknownValue(objectType),
       instances: new Map(),
+      usesSshSettings,
       whole: undefined,
       onHosts: undefined,
     });
@@ -80,9 +87,12 @@ export class ResourceValueStore implements ResourceValueReader {
   }
 }
 
-function getInstanceValue({ instances, pending }: ResourceValueEntry, key: InstanceKey): Value {
+function getInstanceValue(
+  { instances, pending, usesSshSettings }: ResourceValueEntry,
+  key: InstanceKey,
+): Value {
   const packed = instances.get(key) ?? pending;
-  const value = unpack(packed);
+  const value = usesSshSettings ? collapseSshBlock(unpack(packed)) : unpack(packed);
   if (value !== packed) instances.set(key, value);
   return value;
 }

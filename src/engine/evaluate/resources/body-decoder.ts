@@ -7,6 +7,7 @@ import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
+import { conflictingLoginFormsError, sshSettingsName } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
@@ -30,6 +31,7 @@ import {
   isRepeated,
   type StaticOrDynamicBlock,
 } from "./repeated-blocks.ts";
+import { createSshSettingsReader, type SettingConverter } from "./ssh-settings-reader.ts";
 
 /** Whether a block's values are saved in the state ("stored") or only needed while the command runs ("used"). */
 export type BlockValuePersistence = "stored" | "used";
@@ -42,6 +44,8 @@ export interface BlockBodyDecoder {
   readonly expressions: readonly Expression[];
   /** The decoders for nested blocks that may appear only once, such as `ssh`, keyed by block type. */
   readonly blocks: ReadonlyMap<string, BlockBodyDecoder>;
+  /** Whether the body sets `ssh_settings`, which is decoded as the `ssh` block. */
+  readonly usesSshSettings: boolean;
   /**
    * Evaluates the body to an object. Unset attributes and absent blocks are null, and values that fail to evaluate are
    * unknown.
@@ -85,6 +89,12 @@ export function createBodyDecoder(
       blocks.set(item.type, createNestedDecoder(item.body, schema.blocks[item.type]!, item.header));
     }
   }
+  const sshSettings = "ssh" in schema.blocks ? written.get(sshSettingsName) : undefined;
+  if (sshSettings !== undefined) {
+    if (blocks.has("ssh")) problems.push(conflictingLoginFormsError({ range: sshSettings.nameRange }));
+    written.delete(sshSettingsName);
+    blocks.set("ssh", createSshSettingsDecoder(sshSettings));
+  }
   const readers = Object.entries(schema.attributes).map(
     ([name, attribute]) =>
       [
@@ -110,6 +120,7 @@ export function createBodyDecoder(
       ...inner.flatMap((decoder) => decoder.expressions),
     ],
     blocks,
+    usesSshSettings: sshSettings !== undefined,
     decode(scope, report) {
       const values = new Map<string, Value>();
       for (const [name, read] of readers) values.set(name, read(scope, report));
@@ -117,6 +128,14 @@ export function createBodyDecoder(
     },
   };
 }
+
+const createSshSettingsDecoder = (attribute: Attribute): BlockBodyDecoder => ({
+  problems: [],
+  expressions: [attribute.expression],
+  blocks: new Map(),
+  usesSshSettings: false,
+  decode: createSshSettingsReader(attribute, convertStoredAttribute),
+});
 
 const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
   Object.values(attributes).some(({ type }) => type.kind === "dynamic") ||
@@ -148,16 +167,26 @@ function createAttributeReader(
   const read: AttributeEvaluator = (scope, report) => {
     const { value, diagnostics } = evaluate(expression, scope);
     for (const diagnostic of diagnostics) report(diagnostic);
-    if (usage === "stored" && schema.writeOnly === undefined && containsMark(value, "ephemeral")) {
-      report(ephemeralSettingError(name, expression));
-      return unknownValue(schema.type);
-    }
-    return convertAttribute(name, value, schema, expression, report);
+    return (usage === "stored" ? convertStoredAttribute : convertAttribute)(
+      name,
+      value,
+      schema,
+      expression,
+      report,
+    );
   };
   return isConstant(expression) ? cacheReader(read) : read;
 }
 
-const ephemeralSettingError = (name: string, range: Expression): Diagnostic =>
+/** Converts a value that is stored in the state, unless it is write-only. Such a value must not be ephemeral. */
+const convertStoredAttribute: SettingConverter = (name, value, schema, range, report) => {
+  if (schema.writeOnly !== undefined || !containsMark(value, "ephemeral"))
+    return convertAttribute(name, value, schema, range, report);
+  report(ephemeralSettingError(name, range));
+  return unknownValue(schema.type);
+};
+
+const ephemeralSettingError = (name: string, range: SourceRange): Diagnostic =>
   ephemeralValueError(
     `"${name}" is stored in the state, so it cannot have an ephemeral value. Ephemeral values are allowed in a file's secret_content, in the provider configuration, and in login secrets (such as private_key and password) of circuits in the root module.`,
     range,
@@ -171,7 +200,7 @@ function convertAttribute(
   name: string,
   value: Value,
   schema: AttributeSchema,
-  range: Expression,
+  range: SourceRange,
   report: DiagnosticCallback,
 ): Value {
   const converted = convert(value, schema.type);

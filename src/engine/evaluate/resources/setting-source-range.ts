@@ -1,6 +1,8 @@
 /** @module Maps an attribute path to a source range in the configuration. */
+
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import type { Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import { sshSettingsName } from "../../../host/login/index.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { findSubexpression } from "../variables/input-value.ts";
 
@@ -13,13 +15,37 @@ export function settingRange(body: HclBody, path: Path | undefined): SourceRange
   if (step === undefined || !("attribute" in step)) return undefined;
   const name = step.attribute;
   for (const item of body.items) {
-    if (item.kind !== "attribute" || item.name !== name) continue;
-    return findSubexpression(item.expression, rest);
+    if (item.kind !== "attribute") continue;
+    if (item.name === name) return findSubexpression(item.expression, rest);
+    if (item.name === sshSettingsName && name === "ssh") return sshSettingRange(item, rest);
   }
   const { block, inside } = findBlock(body, name, rest);
   if (block !== undefined) return settingRange(block.body, inside) ?? block.header;
   const list = findDynamicCollection(body, name);
   return list && findInCollection(list, rest);
+}
+
+/** An `ssh_settings` argument, with the source locations of the settings that the calling circuits define. */
+export interface SshSettingsArgument extends Attribute {
+  readonly inheritedRanges?: ReadonlyMap<string, SourceRange>;
+}
+
+/**
+ * Returns the source location of a setting in `ssh_settings`. That is the module's own override in
+ * `merge(login, { … })` if there is one, and otherwise the definition in the calling circuit.
+ */
+export function sshSettingRange(
+  { expression, inheritedRanges }: SshSettingsArgument,
+  path: Path,
+): SourceRange {
+  const own =
+    expression.kind === "call" && expression.name === "merge"
+      ? (expression.args.at(-1) ?? expression)
+      : expression;
+  const found = findSubexpression(own, path);
+  const [step] = path;
+  if (found !== own) return found;
+  return (step && "attribute" in step ? inheritedRanges?.get(step.attribute) : undefined) ?? expression;
 }
 
 /**

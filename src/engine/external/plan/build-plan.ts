@@ -6,6 +6,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
+import { expandSshSettings, sshSettingsName } from "../../../core/index.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
@@ -306,12 +307,14 @@ function decodeObject(from: PlanValueWithMasks, type: string, { schema }: PlanCo
   const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
-  const marked = decodePlanValue(from, schemaType(resource));
+  const marked = expandSshSettings(decodePlanValue(from, schemaType(resource)));
   return markPaths(marked, withDerivedMarks(resource, unmarkDeep(marked).paths));
 }
 
 const readReplacePaths = (json: Json): readonly (readonly Json[])[] =>
-  arrayAt(objectAt(json, "change"), "replace_paths").filter(isJsonArray);
+  arrayAt(objectAt(json, "change"), "replace_paths")
+    .filter(isJsonArray)
+    .map((path) => (path[0] === sshSettingsName ? path.with(0, "ssh") : path));
 
 function buildOutputChange(name: string, change: Json, plan: Json): OutputChange {
   const sensitive = fieldOf(change, "after_sensitive");

@@ -2,7 +2,9 @@
  * @module Evaluates the preconditions and postconditions of resource instances. A condition that is unknown during
  * planning is evaluated again during apply, where a failure stops all dependent work.
  */
+
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../../evaluate/names/instance-bindings.ts";
@@ -80,7 +82,7 @@ export const unmetPreconditions = (
     : findUnmetConditions(lifecycle.preconditions, scopes.scope(self, [], module), preconditionTitles);
 
 export const unmetPostconditions = (
-  { lifecycle, module }: LoadedResource,
+  { lifecycle, module, decoder }: LoadedResource,
   self: InstanceBindings,
   object: Value,
   scopes: ScopeFactory,
@@ -89,7 +91,11 @@ export const unmetPostconditions = (
     ? []
     : findUnmetConditions(
         lifecycle.postconditions,
-        scopes.scope({ ...self, object }, [], module),
+        scopes.scope(
+          { ...self, object: decoder.usesSshSettings ? collapseSshBlock(object) : object },
+          [],
+          module,
+        ),
         postconditionTitles,
       );
 

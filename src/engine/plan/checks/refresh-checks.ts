@@ -69,7 +69,7 @@ function registerObservedInstances(
   const { address } = resource;
   const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
   if (expansion === undefined) return [];
-  values.declare(address, expansion, type.objectType);
+  values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings);
   return listInstanceKeys(expansion).flatMap((key) => {
     const stored = refreshed.get(address)?.get(key);
     const exists = stored !== undefined && !isNull(stored.object);

@@ -253,7 +253,7 @@ const hostMismatchWarning = (address: string, from: string, to: string): Diagnos
 function toStateInstance(
   { state, private: secret }: ImportedInstance,
   key: InstanceKey,
-  { type, dependencies, createBeforeDestroy }: LoadedResource,
+  { type, decoder, dependencies, createBeforeDestroy }: LoadedResource,
 ): StateInstance {
   return encodeInstance({
     key,
@@ -265,6 +265,7 @@ function toStateInstance(
     private: secret,
     dependencies,
     createBeforeDestroy,
+    usesSshSettings: decoder.usesSshSettings,
   });
 }
 

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { DriftDescriptionsByAttribute, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
+import { storesSshSettings } from "../../../host/login/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { ValuePathWithMarks } from "../../../values/marks.ts";
@@ -195,6 +196,7 @@ function loadStoredInstance(
     changed:
       imports?.has(subject.address) === true ||
       stored.schemaVersion !== type.schema.version ||
+      hasStaleLoginForm(stored, loaded.resources.get(address)) ||
       hasStaleOrdering(stored, loaded.resources.get(address)),
   };
 }
@@ -207,6 +209,10 @@ const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | un
   configured !== undefined &&
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
     !isDeepStrictEqual(stored.dependencies, configured.dependencies));
+
+/** Checks whether only one of the state and the configuration has the login in `ssh_settings`. */
+const hasStaleLoginForm = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
+  configured !== undefined && configured.decoder.usesSshSettings !== storesSshSettings(stored.attributes);
 
 const formatMarkedPaths = memoize((marks: readonly ValuePathWithMarks[]) =>
   marks.map(({ path }) => formatPath(path)),
@@ -325,4 +331,5 @@ export const refreshedToStateInstance = (
     private: secret,
     dependencies: resources.get(resource)?.dependencies ?? stored.dependencies,
     createBeforeDestroy: resources.get(resource)?.createBeforeDestroy ?? stored.createBeforeDestroy,
+    usesSshSettings: resources.get(resource)?.decoder.usesSshSettings,
   });

@@ -1,0 +1,33 @@
+/** Checks that the ready-made circuits compile to files that a reviewer can read. */
+import { describe, expect, it } from "vitest";
+import { emitHcl } from "../../src/compiler/emit/hcl.ts";
+import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
+import { readyMadeDirectory, readyMadeNames } from "../../src/compiler/source/module-source.ts";
+import { kinds } from "../../src/resources/index.ts";
+
+const countLines = (text: string): number => text.split("\n").length - 1;
+
+const names = await readyMadeNames();
+
+it("finds the ready-made circuits", () => {
+  expect(names).toContain("nginx");
+});
+
+describe.each(names)("the compiled circuit %s", (name) => {
+  async function compile() {
+    const configuration = await loadConfiguration(readyMadeDirectory(name), { kinds });
+    expect(configuration.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+    const source = configuration.files.map(({ text }) => text).join("");
+    return { source, compiled: [...emitHcl(configuration).values()].join("") };
+  }
+
+  it("has at most three times the lines of its source, plus 60", async () => {
+    const { source, compiled } = await compile();
+    expect(countLines(compiled)).toBeLessThanOrEqual(3 * countLines(source) + 60);
+  });
+
+  it("keeps every comment", async () => {
+    const { source, compiled } = await compile();
+    for (const comment of source.match(/(?<=^|\s)# .*/gm) ?? []) expect(compiled).toContain(comment);
+  });
+});
