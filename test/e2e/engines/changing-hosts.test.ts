@@ -53,7 +53,7 @@ describeLab("hosts that change", () => {
     // The plain engine has the least information, so it runs every scenario by default.
     const unlessPlain = runner.isPlain ? {} : exhaustive;
 
-    describe(runner.title, () => {
+    describe(runner.title, runner.usesModule ? exhaustive : {}, () => {
       for (const identity of runner.engine ? ["", ", host_id = terraform_data.machine.id"] : []) {
         const title = `configures a machine that the apply rebuilds at the same address, ${identity ? "with" : "without"} host_id`;
         test(title, identity ? unlessPlain : {}, async () => {

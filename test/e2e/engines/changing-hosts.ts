@@ -1,7 +1,7 @@
 /** @module A configuration whose machines and logins change, and a common interface to every way of applying it. */
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,6 +18,8 @@ export interface Runner {
   readonly engine?: Engine;
   /** Whether the engine runs directly, instead of through `conn3x -engine`. */
   readonly isPlain?: boolean;
+  /** Whether the steps are in a module, where they receive their login as `ssh_settings`. */
+  readonly usesModule?: boolean;
 }
 
 /** Lists the embedded engine, and each external engine both directly and through Conn3x. */
@@ -25,6 +27,7 @@ export const listRunners = (): readonly Runner[] => [
   { title: "the embedded engine" },
   ...findEngines().flatMap((engine) => [
     { title: `plain ${engine.name}`, engine, isPlain: true },
+    { title: `plain ${engine.name} with a module`, engine, isPlain: true, usesModule: true },
     { title: `conn3x -engine=${engine.name}`, engine },
   ]),
 ];
@@ -74,7 +77,7 @@ export const standardSteps = `
 export const stepsWithoutAccount = standardSteps.replace(/step "account" \{.*?\n {2}\}/s, "");
 
 /** Creates an empty project, which is deleted when the current test ends. */
-export function createProject({ engine, isPlain }: Runner): Project {
+export function createProject({ engine, isPlain, usesModule }: Runner): Project {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-changing-hosts-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const run: Project["run"] = async (args, environment = {}) => {
@@ -93,9 +96,15 @@ export function createProject({ engine, isPlain }: Runner): Project {
     run,
     plan,
     async configure(circuitArguments, { steps = standardSteps, resources = "" } = {}) {
-      writeFileSync(join(directory, "main.circuit.hcl"), `circuit "web" {\n${circuitArguments}\n${steps}}\n`);
+      if (usesModule) {
+        mkdirSync(join(directory, "app"), { recursive: true });
+        writeFileSync(join(directory, "app/app.circuit.hcl"), `circuit "web" {\n${steps}}\n`);
+      }
+      const body = usesModule ? 'module "app" { source = "./app" }\n' : steps;
+      writeFileSync(join(directory, "main.circuit.hcl"), `circuit "web" {\n${circuitArguments}\n${body}}\n`);
       writeFileSync(join(directory, "resources.tf"), resources);
       if (isPlain) expect(await runConn3x(directory, ["compile"], {})).toMatchObject({ status: 0 });
+      if (isPlain && usesModule) expect(await run(["get"])).toMatchObject({ status: 0 });
     },
     async converge() {
       const applied = await run(["apply", "-auto-approve"]);
