@@ -17,6 +17,7 @@ void runProviderProcess({
       { withAdoptionWarnings },
       { guardRemovals },
       { withDeferredFacts },
+      { checkEmbeddedLock, checkJournals, withConfigureDiagnostics },
       { loadPlugins },
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
@@ -26,6 +27,7 @@ void runProviderProcess({
       import("./adoption-warnings.ts"),
       import("./data-loss-guard.ts"),
       import("./deferred-facts.ts"),
+      import("./embedded-run-guard.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // Changing V8 flags invalidates the code cache for Node's built-in modules, so wait until most of them have been
@@ -41,7 +43,9 @@ void runProviderProcess({
       isApplying: () => (phase ??= detectApplyPhase()),
     });
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
-    return withAdoptionWarnings(withSideEffectWarnings(checked));
+    const locked = await checkEmbeddedLock(process.env);
+    const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);
+    return withConfigureDiagnostics(withAdoptionWarnings(withSideEffectWarnings(checked)), conflicts);
   },
   // Import the file directly and lazily. A static import would have to go through `src/core/index.ts`, which loads
   // every resource type.

@@ -1,8 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { journalPath, lockPath } from "../platform/files/state-paths.ts";
 import type { RunOptions } from "./run-options.ts";
-import { lockPath } from "./state/lock.ts";
-import { journalPath } from "./state/store.ts";
 import { summarizeActions as actions, type TestEngine, testEngine } from "./testing/engine.ts";
 import type { FakeHosts } from "./testing/fake-provider.ts";
 
@@ -333,7 +332,8 @@ test("plans only the remaining changes after a run was killed", async () => {
   void run.apply();
   while (!hosts.log.includes("write h1:/b")) await new Promise((resolve) => setImmediate(resolve));
   await new Promise((resolve) => setImmediate(resolve));
-  rmSync(lockPath(engine.statePath));
+  // Like a kill, this releases the lock without saving the state.
+  await run.close();
   hosts.beforeApply = () => undefined;
   expect(actions(await plan(circuit("two")))).toEqual({
     'test_file.web__a["h1"]': "none",

@@ -15,8 +15,8 @@ import type { Event } from "../../src/engine/event.ts";
 import type { Plan } from "../../src/engine/plan.ts";
 import { type RunAwaitingApply, startRun } from "../../src/engine/run.ts";
 import type { RunFilterOptions } from "../../src/engine/select/selection-options.ts";
-import { lockPath } from "../../src/engine/state/lock.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { lockPath } from "../../src/platform/files/state-paths.ts";
 import { kinds } from "../../src/resources/index.ts";
 
 export interface EmbeddedFixture {

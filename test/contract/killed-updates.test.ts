@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { journalPath } from "../../src/engine/state/store.ts";
+import { journalPath } from "../../src/platform/files/state-paths.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;

@@ -17,7 +17,7 @@ const layers = parseTable({
   diagnostics: "values",
   "platform/files": "",
   "platform/v8": "platform/files",
-  "platform/process": "diagnostics",
+  "platform/process": "diagnostics platform/files",
   "platform/grpc": "diagnostics platform/files",
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
@@ -35,8 +35,8 @@ const layers = parseTable({
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/grpc host/ssh host/inventory
     revision core plugins`,
-  engine: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval host/ssh host/login host/inventory
-    revision compiler core`,
+  engine: `values values/schema diagnostics platform/files platform/process lang/regexp lang/hcl lang/eval host/ssh
+    host/login host/inventory revision compiler core`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc

@@ -516,6 +516,8 @@ export const diagnosticCodes: readonly string[] = [
   "state-journal-corrupt",
   "state-journal-mismatch",
   "state-journal-read-failed",
+  "state-journal-unfinished",
+  "state-journal-unsaved",
   "state-lineage-mismatch",
   "state-lock-failed",
   "state-locked",

@@ -1,11 +1,5 @@
-/**
- * Tests that the next apply runs a pending handler after any interruption (rules C9, C10), that a failure affects only its
- * own host, and that each step finishes on all hosts before the next step starts.
- */
-import { rmSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lockPath } from "../state/lock.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 import {
   circuit,
@@ -106,7 +100,8 @@ test("runs pending handlers in the next apply after the process is killed at any
           await new Promise((resolve) => setTimeout(resolve, 1));
           if (calls !== before || stuck === 0) quiet = 0;
         }
-        rmSync(lockPath(engine.statePath), { force: true });
+        // Like a kill, this releases the lock without saving the state.
+        await run.close();
         engine.hosts.beforeApply = () => undefined;
         const before = [...engine.hosts.log];
         expect((await engine.apply(text)).failed).toEqual([]);

@@ -1,11 +1,5 @@
-/**
- * Tests the order of a replacement, recovery from an interrupted replacement, and replacement triggers. U2:
- * `create_before_destroy` creates the new object, updates its dependents, and then deletes the old object.
- */
-import { rmSync } from "node:fs";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { lockPath } from "../state/lock.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
@@ -253,7 +247,8 @@ describe("create_before_destroy", () => {
             void run.apply().then(() => resolve());
           });
           await new Promise((resolve) => setTimeout(resolve, 2));
-          rmSync(lockPath(engine.statePath), { force: true });
+          // Like a kill, this releases the lock without saving the state.
+          await run.close();
           engine.hosts.beforeApply = () => undefined;
           expect((await engine.apply(chain("2"))).failed).toEqual([]);
           expect([...engine.hosts.files.keys()].sort()).toEqual(["h:/a2", "h:/b", "h:/base2"]);

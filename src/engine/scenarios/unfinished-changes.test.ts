@@ -2,10 +2,9 @@
  * Tests recovery after a run is killed during a create or update. Later runs must treat the object as managed, whether
  * they complete the change or delete the object.
  */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { lockPath } from "../state/lock.ts";
-import { journalPath } from "../state/store.ts";
+import { journalPath } from "../../platform/files/state-paths.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
@@ -40,7 +39,8 @@ async function killDuringSecondStep(text = steps): Promise<void> {
     void run.apply();
   });
   engine.hosts.beforeApply = () => undefined;
-  rmSync(lockPath(engine.statePath));
+  // Like a kill, this releases the lock without saving the state.
+  await run.close();
 }
 
 test("passes the killed run's private data to every plan until the create completes", async () => {

@@ -5,34 +5,48 @@
 
 import { createHash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
+import { journalPath } from "../../platform/files/state-paths.ts";
 import { encodeText } from "./encode-text.ts";
-import { forceUnlockFile, lockState } from "./lock.ts";
+import { forceUnlockLocalState, lockLocalState } from "./local-state-lock.ts";
+import type { LockedStateFile } from "./locked-state-file.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
 import { hashFileIfExists, readStateFileText, readTextIfExists } from "./state-file-text.ts";
-import { journalPath } from "./store.ts";
 
 /** How long to collect changes in the journal file before rewriting the state file, in milliseconds. */
 export const foldInterval = 2000;
 
-export const fileBackend = (path: string): StateBackend => ({
-  name: path,
-  journal: journalPath(path),
-  foldInterval,
-  isRemote: false,
-  lock: (terms) => lockState({ ...terms, statePath: path }),
-  forceUnlock: (id) => forceUnlockFile(path, id),
-  read: () => readStateFileText(path),
-  computeHash: (text) =>
-    text === undefined || text === "" ? "none" : createHash("sha256").update(text).digest("hex"),
-  encode: encodeText,
-  readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
-  async backUp() {
-    const old = await readTextIfExists(path);
-    if (old !== undefined && old !== "") await backUp(path, old);
-  },
-  write: ({ bytes }) => replaceFile(path, bytes, { newFileMode: 0o600 }),
-  close: async () => undefined,
-});
+export function fileBackend(path: string): StateBackend {
+  /** The state file while this backend holds the kernel's lock on it. */
+  let locked: LockedStateFile | undefined;
+  return {
+    name: path,
+    journal: journalPath(path),
+    foldInterval,
+    isRemote: false,
+    async lock(terms) {
+      const { lock, file, problem } = await lockLocalState({ ...terms, statePath: path });
+      if (lock === undefined) return { problem };
+      locked = file;
+      const release = () => {
+        if (locked === file) locked = undefined;
+        return lock.release();
+      };
+      return { lock: { info: lock.info, release } };
+    },
+    forceUnlock: (id) => forceUnlockLocalState(path, id),
+    read: async () => (locked?.isPlaceholder ? { text: undefined } : readStateFileText(path)),
+    computeHash: (text) =>
+      text === undefined || text === "" ? "none" : createHash("sha256").update(text).digest("hex"),
+    encode: encodeText,
+    readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
+    async backUp() {
+      const old = await readTextIfExists(path);
+      if (old !== undefined && old !== "") await backUp(path, old);
+    },
+    write: ({ bytes }) => locked?.write(bytes) ?? replaceFile(path, bytes, { newFileMode: 0o600 }),
+    close: async () => undefined,
+  };
+}
 
 export const toBackend = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;

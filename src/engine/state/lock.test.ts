@@ -12,7 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type ProcessIdentity, readProcessIdentity } from "../../platform/files/process-identity.ts";
-import { lockPath, lockState } from "./lock.ts";
+import { lockPath } from "../../platform/files/state-paths.ts";
+import { lockState } from "./lock.ts";
 import type { LockInfo } from "./lock-info.ts";
 
 let folder: string;

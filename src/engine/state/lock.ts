@@ -1,24 +1,17 @@
 /**
- * @module Locks a local state file, as compatibly with OpenTofu's `local` backend as Node allows.
- *
- * OpenTofu locks the state file with fcntl, which Node does not support, and describes the lock holder in
- * `.terraform.tfstate.lock.info`. Conn3x uses the exclusive creation of that file as the lock. As a result:
- *
- * - Two runs of the embedded engine exclude each other.
- * - Conn3x detects a running OpenTofu or Terraform by its lock file.
- * - An OpenTofu process that starts later ignores the lock and overwrites the file. If it then writes the state, the
- *   store detects the change and refuses to overwrite it.
+ * @module Locks a state by creating a lock file exclusively. The file has the name and format of OpenTofu's
+ * `.terraform.tfstate.lock.info`. OpenTofu ignores that file, so `local-state-lock.ts` adds the lock that it respects.
  *
  * Conn3x takes over a lock that an exited Conn3x process left on the same machine. A second lock file ensures that only
- * one process does so. Locks from other machines or programs are never taken over, because their holder may be running.
+ * one process does so. Locks from other machines are never taken over, because their holder may be running.
  */
 import { randomUUID } from "node:crypto";
-import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { hasProcessExited, readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
+import { lockPath } from "../../platform/files/state-paths.ts";
 import { link, open, rename, rm } from "../../platform/files/write.ts";
 import {
   createLockInfo,
@@ -30,7 +23,7 @@ import {
 import { removeStaleTempFiles } from "./stale-temp-files.ts";
 
 /** The delay between attempts to lock the state while another process holds the lock, in milliseconds. */
-const retryInterval = 250;
+export const retryInterval = 250;
 
 export interface StateFileLock {
   readonly info: LockInfo;
@@ -51,25 +44,30 @@ export interface StateLockParameters {
 
 export interface StateFileLockRequest extends StateLockParameters {
   readonly statePath: string;
+  /** The description to write. By default, a new one is created for this process. */
+  readonly info?: LockInfo;
+  /** Checks whether another program's lock can be taken over. By default, it cannot. */
+  readonly isAbandoned?: (info: LockInfo) => boolean;
 }
 
 export type StateFileLockResult =
   | { readonly lock: StateFileLock; readonly problem?: undefined }
   | { readonly lock?: undefined; readonly problem: Diagnostic };
 
-export const lockPath = (statePath: string): string =>
-  join(dirname(statePath), `.${basename(statePath)}.lock.info`);
+/** Returns the description in a state's lock file, or undefined if the file is missing or invalid. */
+export const readLockInfo = async (statePath: string): Promise<LockInfo | undefined> =>
+  (await readLock(lockPath(statePath)))?.info;
 
 /** Acquires the lock on a state file, retrying until the timeout expires. */
 export async function lockState(request: StateFileLockRequest): Promise<StateFileLockResult> {
   const path = lockPath(request.statePath);
-  const info = await createProcessLockInfo(request);
+  const info = request.info ?? (await createProcessLockInfo(request));
   const text = JSON.stringify(info);
   const until = Date.now() + request.timeout;
   for (;;) {
     let held: ExistingLockFile | undefined;
     try {
-      held = await tryAcquire(path, text);
+      held = await tryAcquire(path, text, request.isAbandoned);
     } catch (error) {
       return { problem: lockFailedError(path, error as Error) };
     }
@@ -91,13 +89,18 @@ interface ExistingLockFile {
 }
 
 /** Tries to acquire a lock file. Returns undefined on success, or the existing lock if another process holds it. */
-async function tryAcquire(path: string, text: string): Promise<ExistingLockFile | undefined> {
+async function tryAcquire(
+  path: string,
+  text: string,
+  isAbandoned?: StateFileLockRequest["isAbandoned"],
+): Promise<ExistingLockFile | undefined> {
   for (;;) {
     if (await createAtomically(path, text)) return undefined;
     const held = await readLock(path);
     // The other process released the lock in the meantime, so try again.
     if (held === undefined) continue;
-    return held.info !== undefined && (await isStale(held.info)) ? takeOver(held, text) : held;
+    const { info } = held;
+    return info !== undefined && (isAbandoned?.(info) || (await isStale(info))) ? takeOver(held, text) : held;
   }
 }
 

@@ -2,12 +2,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { journalPath } from "../../platform/files/state-paths.ts";
 import { editState, pushState } from "./edit.ts";
 import { headerLine, removeLine, settleLine } from "./journal/journal.ts";
 import { openStore } from "./open-store.ts";
 import { peekState } from "./read-without-lock.ts";
 import type { StateInstance } from "./state.ts";
-import { journalPath } from "./store.ts";
 
 let folder: string;
 let path: string;

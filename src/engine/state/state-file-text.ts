@@ -3,6 +3,7 @@
  * file when it takes the lock. If a backup contains a state, however, the empty file indicates data loss.
  */
 import { createHash } from "node:crypto";
+import { stat } from "node:fs/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegular, streamFile } from "../../platform/files/read-regular.ts";
 
@@ -17,10 +18,24 @@ export type ReadStateTextResult =
  * @throws the file system error if the file cannot be read
  */
 export async function readStateFileText(path: string): Promise<ReadStateTextResult> {
-  const text = await readTextIfExists(path);
+  const text = await readStableText(path);
   if (text === undefined || text.trim() !== "") return { text };
   const backup = await readTextIfExists(`${path}.backup`);
   return backup === undefined || backup.trim() === "" ? { text } : { problem: emptyStateFileError(path) };
+}
+
+/** Reads a file again if it changed during the read, because the holder of the lock overwrites the state in place. */
+async function readStableText(path: string): Promise<string | undefined> {
+  const readVersion = () =>
+    stat(path).then(
+      ({ ino, ctimeMs }) => `${ino} ${ctimeMs}`,
+      () => "missing",
+    );
+  for (let attemptsLeft = 5; ; attemptsLeft--) {
+    const version = await readVersion();
+    const text = await readTextIfExists(path);
+    if (attemptsLeft === 1 || version === (await readVersion())) return text;
+  }
 }
 
 /** Returns the SHA-256 hash of a file, or undefined if the file is missing or empty. */

@@ -13,11 +13,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { journalPath } from "../../platform/files/state-paths.ts";
 import { pushState } from "./edit.ts";
 import { foldInterval } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import type { StateInstance } from "./state.ts";
-import { journalPath, type StateStore } from "./store.ts";
+import type { StateStore } from "./store.ts";
 
 let folder: string;
 let path: string;

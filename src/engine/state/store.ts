@@ -1,6 +1,5 @@
 /** @module The interface through which a run reads and updates the stored state. */
 
-import { basename, dirname, join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
@@ -57,6 +56,3 @@ export interface StateVersionIdentity {
   /** The SHA-256 hash of the content, or `none` if no state is stored. */
   readonly hash: string;
 }
-
-export const journalPath = (statePath: string): string =>
-  join(dirname(statePath), `.${basename(statePath)}.journal`);

@@ -89,7 +89,8 @@ export function watchFiles(files: Files): Files {
   };
   const open: Files["promises"]["open"] = async (path, ...more) => {
     const handle = await files.promises.open(path, ...more);
-    handle.sync = async () => prepareFlush(tracker, String(path))();
+    // The path may name another file by now, so identify the file through its descriptor.
+    handle.sync = async () => prepareFlush(tracker, `/proc/self/fd/${handle.fd}`)();
     return handle;
   };
   const rename: Files["promises"]["rename"] = async (from, to) => {

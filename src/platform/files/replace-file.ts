@@ -15,6 +15,8 @@ export interface ReplaceFileOptions {
   readonly mode?: number;
   /** The permission bits to use if the file does not exist yet, before the umask is applied. Defaults to 0666. */
   readonly newFileMode?: number;
+  /** Called with the path of the complete temporary file, before that file replaces the target. */
+  readonly beforeRename?: (temporary: string) => Promise<void>;
 }
 
 /**
@@ -29,14 +31,14 @@ export interface ReplaceFileOptions {
 export async function replaceFile(
   path: string,
   content: string | Uint8Array | Iterable<Uint8Array>,
-  { like = path, mode, newFileMode: fresh = 0o666 }: ReplaceFileOptions = {},
+  { like = path, mode, newFileMode: fresh = 0o666, beforeRename }: ReplaceFileOptions = {},
 ): Promise<void> {
   const parts = typeof content === "string" || content instanceof Uint8Array ? [content] : content;
   checkAccess(path, "write");
   const target = await realpath(path).catch(() => path);
   const existing = await stat(target).catch(() => undefined);
   if (existing?.isFile() === false) return writeFile(path, parts);
-  const temporary = join(dirname(target), temporaryName(basename(target)));
+  const temporary = temporaryPath(target);
   const old = mode === undefined ? await stat(like).catch(() => undefined) : undefined;
   const file = await open(temporary, "wx", mode ?? (old === undefined ? fresh : 0o600));
   try {
@@ -50,6 +52,7 @@ export async function replaceFile(
     } finally {
       await file.close();
     }
+    await beforeRename?.(temporary);
     await rename(temporary, target);
   } catch (error) {
     await rm(temporary, { force: true });
@@ -58,8 +61,9 @@ export async function replaceFile(
   await syncDirectory(dirname(target));
 }
 
-/** Returns a random temporary file name, so that an attacker cannot create the file in advance. */
-const temporaryName = (name: string): string => `.${name}.${randomUUID()}.tmp`;
+/** Returns a random temporary path next to a file, so that an attacker cannot create the file in advance. */
+export const temporaryPath = (path: string): string =>
+  join(dirname(path), `.${basename(path)}.${randomUUID()}.tmp`);
 
 /**
  * Returns a pattern for the names of the temporary files that {@link replaceFile} leaves behind if the process is

@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { readState } from "../../../src/engine/state/read-state.ts";
 import { peekState } from "../../../src/engine/state/read-without-lock.ts";
-import { journalPath } from "../../../src/engine/state/store.ts";
+import { journalPath } from "../../../src/platform/files/state-paths.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";

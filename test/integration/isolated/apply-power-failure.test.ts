@@ -7,11 +7,11 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { lockPath } from "../../../src/engine/state/lock.ts";
 import { testEngine } from "../../../src/engine/testing/engine.ts";
 import type { FakeHosts } from "../../../src/engine/testing/fake-provider.ts";
 import { circuit, hostsWithoutHandler } from "../../../src/engine/testing/handler-circuit.ts";
 import { listSurvivingFiles, lossModes } from "../../../src/engine/testing/power-failure.ts";
+import { lockPath } from "../../../src/platform/files/state-paths.ts";
 
 vi.mock("node:fs", async (original) => {
   const { watchFiles } = await import("../../../src/engine/testing/power-failure.ts");

@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { lockPath, lockState, type StateFileLock } from "../../../src/engine/state/lock.ts";
+import { lockState, type StateFileLock } from "../../../src/engine/state/lock.ts";
 import { readProcessIdentity } from "../../../src/platform/files/process-identity.ts";
+import { lockPath } from "../../../src/platform/files/state-paths.ts";
 
 /** A hook that runs before each file operation. */
 const fileHook = vi.hoisted(() => ({ wait: async (): Promise<void> => undefined }));

@@ -3,6 +3,7 @@
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 import { withConflictChecks } from "../../../../provider/conflict-checks.ts";
+import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-guard.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { serve } from "../../../../provider/serve.ts";
@@ -96,9 +97,12 @@ export async function attachProvider(
   };
   try {
     const serving = await serve({
-      openProvider: () =>
+      openProvider: async () =>
         contactsHosts
-          ? log.watch(withPrefetch(open(), stored, logins))
+          ? withConfigureDiagnostics(
+              log.watch(withPrefetch(open(), stored, logins)),
+              await checkEmbeddedLock(process.env),
+            )
           : createProvider({ sessions: createOfflineSessionPool() }),
       socketPath: socket.path,
       log: createLog(process.env, (line) => process.stderr.write(line)),

@@ -8,6 +8,7 @@ import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
+import { journalPath } from "../../../platform/files/state-paths.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { joinTextParts } from "../encode-text.ts";
 import {
@@ -19,7 +20,6 @@ import {
 } from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
 import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";
-import { journalPath } from "../store.ts";
 
 /** The operations that a remote state store must provide. */
 export interface StateServer {

@@ -12,10 +12,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { journalPath } from "../../../platform/files/state-paths.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { openStore } from "../open-store.ts";
 import { readState } from "../read-state.ts";
-import { journalPath } from "../store.ts";
 
 type Operation = { readonly put: string; readonly n: number } | { readonly remove: string };
 
