@@ -18,6 +18,7 @@ void runProviderProcess({
       { guardRemovals },
       { withDeferredFacts },
       { checkEmbeddedLock, checkJournals, withConfigureDiagnostics },
+      { withoutEditedFileSizes },
       { loadPlugins },
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
@@ -28,6 +29,7 @@ void runProviderProcess({
       import("./data-loss-guard.ts"),
       import("./deferred-facts.ts"),
       import("./embedded-run-guard.ts"),
+      import("./edited-content.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // Changing V8 flags invalidates the code cache for Node's built-in modules, so wait until most of them have been
@@ -36,12 +38,14 @@ void runProviderProcess({
     // OpenTofu and Terraform start providers in the root module's directory, so load plug-ins from there.
     const { problems } = await loadPlugins(process.cwd(), process.env);
     let phase: ApplyPhase | undefined;
-    const provider = createProvider({
-      sessions: createSessionPool(),
-      problems,
-      engine: "standalone",
-      isApplying: () => (phase ??= detectApplyPhase()),
-    });
+    const provider = withoutEditedFileSizes(
+      createProvider({
+        sessions: createSessionPool(),
+        problems,
+        engine: "standalone",
+        isApplying: () => (phase ??= detectApplyPhase()),
+      }),
+    );
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
     const locked = await checkEmbeddedLock(process.env);
     const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);

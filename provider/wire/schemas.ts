@@ -93,7 +93,7 @@ function toWireAttribute([name, attribute]: [string, AttributeSchema]): MessageI
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,
     computed: attribute.computed ?? false,
-    sensitive: attribute.sensitive ?? false,
+    sensitive: attribute.sensitive === true || attribute.concealed === true,
     writeOnly: attribute.writeOnly !== undefined,
     descriptionKind: StringKind.MARKDOWN,
   };

@@ -77,12 +77,17 @@ import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
 
+/** Settings that hold arbitrary text, such as a line with a password or a URL with a token, rather than a name. */
+const freeTextSettings: readonly string[] = ["line", "regexp", "command", "http", "url"];
+
 /**
  * Records in the schema which settings the `id` is built from, so that the `id` becomes sensitive if any of them is.
+ * An `id` that is built from free text is concealed, because OpenTofu and Terraform print IDs in every run.
  */
 function withIdSensitivity<K extends Kind>(kind: K): K {
   const { schema } = kind;
-  const id = { ...schema.attributes.id!, reveals: kind.id.from };
+  const concealed = kind.id.from.some((name) => freeTextSettings.includes(name));
+  const id = { ...schema.attributes.id!, reveals: kind.id.from, ...(concealed && { concealed }) };
   return { ...kind, schema: { ...schema, attributes: { ...schema.attributes, id } } };
 }
 

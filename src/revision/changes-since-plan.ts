@@ -39,7 +39,8 @@ export function findChangesSincePlan(
     ([name, value]) =>
       !externallyManaged.has(name) &&
       !schema.attributes[name]?.volatile &&
-      !valuesEqual(value, prior.get(name)!),
+      !valuesEqual(value, prior.get(name)!) &&
+      !(isContentPlaceholder(value) && hasSameHash(prior, now)),
   );
   const isInDesiredState = changed.every(
     ([name, value]) =>
@@ -49,6 +50,12 @@ export function findChangesSincePlan(
         canPlaceholderMatchPlan(schema, name, value, planned)),
   );
   return isInDesiredState ? undefined : changed.map(([name]) => name);
+}
+
+/** Checks whether a file's hash is known and unchanged. A placeholder for its content then does not indicate a change. */
+function hasSameHash(prior: ResourceAttributesAndBlocks, now: ResourceAttributesAndBlocks): boolean {
+  const hash = prior.get("sha256")?.data;
+  return typeof hash === "string" && hash === now.get("sha256")?.data;
 }
 
 /**

@@ -65,7 +65,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     const applied = await alone.apply();
     expect(applied, applied.stderr).toMatchObject({ status: 0 });
     const refreshed = await alone.run(["refresh", "-no-color"]);
-    expect(refreshed.stdout).toContain(`[id=${path}:`);
+    expect(refreshed.stdout).toMatch(/conn3x_line\S+ Refreshing state\.\.\.( \[id=<sensitive>\])?\n/);
     expect(refreshed.stdout).not.toContain(secret);
 
     const today = downgradeState();

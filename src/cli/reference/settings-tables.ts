@@ -31,7 +31,13 @@ export function attributesTable(schema: BlockSchema): string {
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return table(
     ["Attribute", "Type", "Description"],
-    found.map(([name, attribute]) => [code(name), typeText(attribute), attribute.description]),
+    found.map(([name, attribute]) => [
+      code(name),
+      typeText(attribute),
+      attribute.concealed
+        ? `${attribute.description} OpenTofu and Terraform always treat it as sensitive.`
+        : attribute.description,
+    ]),
   );
 }
 

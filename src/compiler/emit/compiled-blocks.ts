@@ -11,6 +11,7 @@ import {
 } from "../generated-names.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
+import { rewriteConcealedReferences } from "./concealed-references.ts";
 import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
 
 /** A block that the compiler generates. */
@@ -57,7 +58,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
     localsBlock(hosts, ...forCalls),
     ...buildMemberBlocks(circuit, configuration),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
-  ].map((compiled) => ({ block: compiled, origin: formatOrigin(compiled) }));
+  ].map((compiled) => ({ block: rewriteConcealedReferences(compiled), origin: formatOrigin(compiled) }));
 }
 
 /** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */

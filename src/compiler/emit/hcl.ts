@@ -10,6 +10,7 @@ import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
+import { rewriteConcealedReferences, rewriteConcealedReferencesInText } from "./concealed-references.ts";
 import { getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
 import { attachComments } from "./source-comments.ts";
@@ -65,8 +66,11 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
   let written = "";
   let from = 0;
   for (const item of source.body.items) {
-    if (item.kind !== "block" || !needsCompiling(item)) continue;
-    written += text.slice(from, item.start) + emitCircuit(item, configuration, source.comments);
+    if (item.kind !== "block") continue;
+    written += text.slice(from, item.start);
+    written += needsCompiling(item)
+      ? emitCircuit(item, configuration, source.comments)
+      : rewriteConcealedReferencesInText(item);
     from = item.end;
   }
   return written + text.slice(from);
@@ -77,7 +81,9 @@ const printJsonSource = (source: ParsedFile, configuration: Configuration): stri
   `${source.body.items
     .filter((item) => item.kind === "block")
     .map((block) =>
-      needsCompiling(block) ? emitCircuit(block, configuration, []) : printBody(wrapInBody(block)).trimEnd(),
+      needsCompiling(block)
+        ? emitCircuit(block, configuration, [])
+        : printBody(wrapInBody(rewriteConcealedReferences(block))).trimEnd(),
     )
     .join("\n\n")}\n`;
 

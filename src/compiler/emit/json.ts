@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
+import { rewriteConcealedReferences } from "./concealed-references.ts";
 import { providerSource } from "./hcl.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";
@@ -39,7 +40,7 @@ function emitFile(source: ParsedFile, configuration: Configuration): string {
     if (item.kind !== "block") continue;
     const blocks = needsCompiling(item)
       ? listCompiledBlocks(item, configuration)
-      : [{ block: item, origin: undefined }];
+      : [{ block: rewriteConcealedReferences(item), origin: undefined }];
     for (const { block, origin } of blocks) {
       tree.add([block.type, ...block.labels.map((label) => label.value)], blockToJson(block, origin));
     }

@@ -7,6 +7,8 @@ import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
 import { type ValuePathWithMarks, withMark } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import type { ResourceSchema } from "../../values/schema/schema.ts";
+import { concealedMarks } from "../../values/schema/sensitive-paths.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { serializeSensitivePaths } from "./sensitive-paths.ts";
@@ -16,7 +18,7 @@ import type { StateInstance, StateOutput } from "./state.ts";
 export interface InstanceToStore {
   readonly key: InstanceKey;
   readonly tainted: boolean;
-  readonly schemaVersion: number;
+  readonly schema: ResourceSchema;
   /** The attribute values to store. They must all be known, and marks such as `sensitive` must already be removed. */
   readonly object: Value;
   /** The paths of sensitive values. Paths that do not exist in the object are skipped. */
@@ -38,9 +40,13 @@ export interface InstanceToStore {
 
 /**
  * Serialises the paths of sensitive attributes. The result is cached, because most instances of a resource type have
- * the same paths.
+ * the same paths. Concealed attributes are added, because OpenTofu plans an update without them if it skips the refresh.
  */
-const pathsText = memoize(serializeSensitivePaths);
+const pathsText = memoize((schema: ResourceSchema) =>
+  memoize((marks: readonly ValuePathWithMarks[]) =>
+    serializeSensitivePaths([...marks, ...concealedMarks(schema)]),
+  ),
+);
 
 const collapseMarkedPaths = (marks: readonly ValuePathWithMarks[]): readonly ValuePathWithMarks[] =>
   marks.map((one) => ({ ...one, path: collapseSshPath(one.path) }));
@@ -51,15 +57,16 @@ const collapseMarkedPaths = (marks: readonly ValuePathWithMarks[]): readonly Val
  * @throws RangeError if the object contains an unknown value or an infinite number
  */
 export function encodeInstance(from: InstanceToStore): StateInstance {
+  const { schema } = from;
   const object = from.usesSshSettings ? collapseSshBlock(from.object) : from.object;
   const marks = from.usesSshSettings ? collapseMarkedPaths(from.marks) : from.marks;
   const present = marks.filter(({ path }) => getPath(object, path) !== undefined);
   return {
     key: from.key,
     tainted: from.tainted,
-    schemaVersion: from.schemaVersion,
+    schemaVersion: schema.version,
     attributes: serializeValue(object, from.type),
-    sensitivePaths: pathsText(present.length === marks.length ? marks : present),
+    sensitivePaths: pathsText(schema)(present.length === marks.length ? marks : present),
     private: from.private,
     dependencies: from.dependencies,
     createBeforeDestroy: from.createBeforeDestroy,

@@ -75,6 +75,12 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly reveals?: readonly string[];
   /**
+   * Whether this computed attribute is a copy or a digest of settings that may be secret. OpenTofu and Terraform do not
+   * report which settings are sensitive, so the attribute is always declared sensitive to them. Conn3x itself hides it
+   * only if a setting in `follows` or `reveals` is sensitive.
+   */
+  readonly concealed?: boolean;
+  /**
    * For a computed attribute that only an apply can determine, the settings that it depends on. A new instance takes the
    * value from another instance of the same object whose settings are equal, so that renaming a step changes nothing.
    */

@@ -82,15 +82,33 @@ const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribu
   );
 });
 
-/**
- * Marks computed attributes as sensitive if they are derived from a sensitive setting, such as the hash of a secret.
- * Use the result only for display and references. If these marks were stored in the state, OpenTofu would report a
- * change.
- */
-export function withDerivedMarks(
+/** Returns the paths of the concealed attributes, which OpenTofu and Terraform mark in every instance. */
+export const concealedMarks = memoize((schema: BlockSchema): readonly ValuePathWithMarks[] =>
+  Object.entries(schema.attributes)
+    .filter(([, { concealed }]) => concealed)
+    .map(([name]) => ({ path: [{ attribute: name }], marks: sensitive })),
+);
+
+/** Removes the marks that a state or an engine's plan has on concealed attributes. They do not indicate a secret. */
+export function withoutConcealedMarks(
   schema: BlockSchema,
   marks: readonly ValuePathWithMarks[],
 ): readonly ValuePathWithMarks[] {
+  const isConcealed = ({ path: [step] }: ValuePathWithMarks): boolean =>
+    step !== undefined && "attribute" in step && schema.attributes[step.attribute]?.concealed === true;
+  return marks.some(isConcealed) ? marks.filter((mark) => !isConcealed(mark)) : marks;
+}
+
+/**
+ * Marks computed attributes as sensitive if they are derived from a sensitive setting, such as the hash of a secret.
+ * Use the result only for display and references. If these marks were stored in the state, OpenTofu would report a
+ * change. A concealed attribute is marked only by this rule, whether or not it is marked in `recorded`.
+ */
+export function withDerivedMarks(
+  schema: BlockSchema,
+  recorded: readonly ValuePathWithMarks[],
+): readonly ValuePathWithMarks[] {
+  const marks = withoutConcealedMarks(schema, recorded);
   if (marks.length === 0) return marks;
   const following = derivedAttributes(schema).filter(({ from }) =>
     marks.some(({ path: [step] }) => step !== undefined && "attribute" in step && from.has(step.attribute)),

@@ -307,8 +307,8 @@ function decodeObject(from: PlanValueWithMasks, type: string, { schema }: PlanCo
   const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
-  const marked = expandSshSettings(decodePlanValue(from, schemaType(resource)));
-  return markPaths(marked, withDerivedMarks(resource, unmarkDeep(marked).paths));
+  const { value, paths } = unmarkDeep(expandSshSettings(decodePlanValue(from, schemaType(resource))));
+  return markPaths(value, withDerivedMarks(resource, paths));
 }
 
 const readReplacePaths = (json: Json): readonly (readonly Json[])[] =>

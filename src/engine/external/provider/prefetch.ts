@@ -6,6 +6,7 @@
  */
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { getPath } from "../../../values/nested-values.ts";
+import { withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
@@ -95,14 +96,17 @@ function buildPrefetchIndex(
   const logins = new Map<string, ConfiguredSshOverride>();
   const resolveLogin = readLogins(instances);
   for (const stored of instances) {
-    if (!provider.schema.resources.has(stored.type)) continue;
+    const schema = provider.schema.resources.get(stored.type);
+    if (schema === undefined) continue;
     const { value } = provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
     if (value === undefined) continue;
     const request = {
       type: stored.type,
       current: value,
       private: stored.private,
-      sensitivePaths: readSensitivePaths(stored.sensitivePaths).map(({ path }) => path),
+      sensitivePaths: withoutConcealedMarks(schema, readSensitivePaths(stored.sensitivePaths)).map(
+        ({ path }) => path,
+      ),
     };
     const key = requestKey(request.type, request.current, request.private);
     const configured = resolveLogin(stored, value);

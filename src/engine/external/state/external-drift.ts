@@ -6,7 +6,7 @@
 import { type Provider, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
+import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";
@@ -215,7 +215,10 @@ function buildRefreshedInstance(
     ...(read && log.differences(typeName, read)),
     private: stored.private,
     login: undefined,
-    marks: [...readSensitivePaths(stored.sensitivePaths), ...findSensitivePaths(type, before)],
+    marks: [
+      ...withoutConcealedMarks(type.schema, readSensitivePaths(stored.sensitivePaths)),
+      ...findSensitivePaths(type, before),
+    ],
     movedFrom: undefined,
     // Flag the instance as unchecked if its refresh failed or the engine never refreshed it.
     unread: log.wasUnread(typeName, before) || (read === undefined && subject.role !== "handler"),

@@ -258,7 +258,7 @@ function toStateInstance(
   return encodeInstance({
     key,
     tainted: false,
-    schemaVersion: type.schema.version,
+    schema: type.schema,
     object: state,
     marks: findSensitivePaths(type, state),
     type: type.objectType,

@@ -11,9 +11,10 @@ import { storesSshSettings } from "../../../host/login/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { ValuePathWithMarks } from "../../../values/marks.ts";
-import { memoize } from "../../../values/memoize.ts";
+import { memoize, memoizeByString } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
+import type { BlockSchema } from "../../../values/schema/schema.ts";
+import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { StepIdentity } from "../../../values/step-name.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
@@ -188,7 +189,7 @@ function loadStoredInstance(
     before: object,
     object,
     private: stored.private,
-    marks: storedMarks(findSensitivePaths(type, object), stored.sensitivePaths),
+    marks: storedMarks(type.schema, findSensitivePaths(type, object), stored.sensitivePaths),
     login: usesOldAddress ? undefined : configured,
     movedFrom: usesOldAddress ? undefined : from,
     unread: subject.role !== "handler",
@@ -218,9 +219,17 @@ const formatMarkedPaths = memoize((marks: readonly ValuePathWithMarks[]) =>
   marks.map(({ path }) => formatPath(path)),
 );
 
+const readStoredMarks = memoize((schema: BlockSchema) =>
+  memoizeByString(100, (text) => withoutConcealedMarks(schema, readSensitivePaths(text))),
+);
+
 /** Merges the sensitive paths recorded in the state with those that the schema defines. */
-function storedMarks(sensitive: readonly ValuePathWithMarks[], text: string): readonly ValuePathWithMarks[] {
-  const stored = readSensitivePaths(text);
+function storedMarks(
+  schema: BlockSchema,
+  sensitive: readonly ValuePathWithMarks[],
+  text: string,
+): readonly ValuePathWithMarks[] {
+  const stored = readStoredMarks(schema)(text);
   if (stored.length === 0) return sensitive;
   const reported = formatMarkedPaths(sensitive);
   if (formatMarkedPaths(stored).every((path) => reported.includes(path))) return sensitive;
@@ -325,7 +334,7 @@ export const refreshedToStateInstance = (
   encodeInstance({
     ...stored,
     type: type.objectType,
-    schemaVersion: type.schema.version,
+    schema: type.schema,
     object,
     marks,
     private: secret,

@@ -107,6 +107,7 @@ export const fileSettings = {
     computed: true,
     observed: true,
     follows: ["content", "content_base64", "source"],
+    concealed: true,
     description: "The SHA-256 hash of the content, in lowercase hexadecimal.",
   }),
   secret_intact: bool({

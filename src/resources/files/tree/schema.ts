@@ -85,6 +85,8 @@ export const treeSettings = {
     computed: true,
     observed: true,
     follows: ["source"],
+    // The hash of a file that a later step has edited depends on the settings of that step.
+    concealed: true,
     description:
       "A map of the copied entries, keyed by relative path. Each value has the form `file MODE SHA256`, `directory`, `directory MODE` or `link TARGET`.",
   }),

@@ -37,6 +37,7 @@ export const renderedText = <N extends string>(from: readonly N[]) =>
     computed: true,
     observed: true,
     follows: from,
+    concealed: true,
     description: "The content of the file on the host.",
   });
 

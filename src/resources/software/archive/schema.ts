@@ -135,6 +135,7 @@ export const archiveSettings = {
     computed: true,
     observed: true,
     follows: contentSettings,
+    concealed: true,
     description:
       "A hash of the settings that determine which files are extracted. The value is `incomplete` after an interrupted apply.",
   }),

@@ -41,6 +41,7 @@ export const downloadSettings = {
     observed: true,
     inheritsHostValue: true,
     follows: ["url", "checksum"],
+    concealed: true,
     inheritedIfEqual: ["url", "checksum", "checksum_url", "triggers", "later_edits"],
     description: "The SHA-256 checksum of the content, in lowercase hexadecimal.",
   }),

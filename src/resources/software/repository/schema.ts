@@ -158,6 +158,7 @@ export const repositorySettings = {
     computed: true,
     observed: true,
     follows: ["key", "key_url"],
+    concealed: true,
     inheritsHostValue: true,
     description: "The SHA-256 checksum of the key file, or null if no key is set.",
   }),

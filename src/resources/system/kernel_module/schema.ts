@@ -49,6 +49,7 @@ export const moduleSettings = {
   effective: stringMap({
     ...recordedIdentity,
     reveals: ["options"],
+    concealed: true,
     description:
       "The values that the kernel reported after `options` was applied. A value differs from `options` if the module rounds it or must be reloaded. This difference is not treated as drift. Parameters that the module does not publish in `/sys/module` are missing, and their drift cannot be detected.",
   }),

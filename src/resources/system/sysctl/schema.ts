@@ -60,6 +60,7 @@ export const sysctlSettings = {
   effective: string({
     computed: true,
     reveals: ["value"],
+    concealed: true,
     description:
       "The value that the kernel reported after `value` was set. It differs from `value` if the kernel rounds the number. This difference is not treated as drift.",
   }),
