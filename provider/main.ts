@@ -19,6 +19,8 @@ void runProviderProcess({
       { withDeferredFacts },
       { checkEmbeddedLock, checkJournals, withConfigureDiagnostics },
       { withoutEditedFileSizes },
+      { withLocalFileChecks },
+      { findAppliedPlanFile },
       { loadPlugins },
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
@@ -30,6 +32,8 @@ void runProviderProcess({
       import("./deferred-facts.ts"),
       import("./embedded-run-guard.ts"),
       import("./edited-content.ts"),
+      import("./local-file-changes.ts"),
+      import("./saved-plan-changes.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // Changing V8 flags invalidates the code cache for Node's built-in modules, so wait until most of them have been
@@ -49,7 +53,8 @@ void runProviderProcess({
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
     const locked = await checkEmbeddedLock(process.env);
     const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);
-    return withConfigureDiagnostics(withAdoptionWarnings(withSideEffectWarnings(checked)), conflicts);
+    const warned = withAdoptionWarnings(withSideEffectWarnings(checked));
+    return withConfigureDiagnostics(withLocalFileChecks(warned, findAppliedPlanFile), conflicts);
   },
   // Import the file directly and lazily. A static import would have to go through `src/core/index.ts`, which loads
   // every resource type.

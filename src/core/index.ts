@@ -37,6 +37,7 @@ export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
 export type { LoginSettingsProblem } from "../host/login/index.ts";
 export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";
 export { findRevertedSettings } from "./plan/reverted-settings.ts";
+export { listLocalSources } from "./read/list-local-sources.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";

@@ -33,8 +33,8 @@ const layers = parseTable({
     resources`,
   plugins: `values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
-  provider: `values values/schema diagnostics platform/files platform/v8 platform/grpc host/ssh host/inventory
-    revision core plugins`,
+  provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh
+    host/inventory revision core plugins`,
   engine: `values values/schema diagnostics platform/files platform/process lang/regexp lang/hcl lang/eval host/ssh
     host/login host/inventory revision compiler core`,
   "engine/json":

@@ -5,6 +5,7 @@
 import { withConflictChecks } from "../../../../provider/conflict-checks.ts";
 import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-guard.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
+import { withLocalFileChecks } from "../../../../provider/local-file-changes.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { serve } from "../../../../provider/serve.ts";
 import {
@@ -36,8 +37,10 @@ export interface AttachedProvider {
   /**
    * Makes the provider check during the apply whether two resources manage the same object. This is only needed if some
    * values were unknown at plan time. Otherwise the finished plan has already been checked.
+   *
+   * @param planFile the plan that is applied, with which the provider compares local files
    */
-  beginApply(): void;
+  beginApply(planFile: string): void;
   /** Stops serving the provider. The SSH sessions stay open. */
   close(): Promise<void>;
 }
@@ -83,6 +86,7 @@ export async function attachProvider(
   const held = createConflictIndex();
   let checksConflicts = false;
   let isApplying = false;
+  let appliedPlanFile: string | undefined;
   const open = (): Provider => {
     const created = createProvider({
       sessions: shared,
@@ -92,7 +96,8 @@ export async function attachProvider(
       engine: "attached",
       isApplying: () => (isApplying ? "yes" : "no"),
     });
-    const provider = withConflictChecks(created, held, () => checksConflicts);
+    const checked = withLocalFileChecks(created, async () => appliedPlanFile);
+    const provider = withConflictChecks(checked, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
   try {
@@ -120,8 +125,9 @@ export async function attachProvider(
           contactsHosts = true;
         }
       },
-      beginApply() {
+      beginApply(planFile) {
         isApplying = true;
+        appliedPlanFile = planFile;
         checksConflicts = log.hasUnknown();
       },
       async close() {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
+import { readZipEntry, withZipEntry } from "../../../platform/files/zip.ts";
 import { readEnginePlan, type SavedPlanMetadata, saveEnginePlan } from "./plan-file.ts";
-import { readZipEntry, withZipEntry } from "./zip.ts";
 
 /** A minimal ZIP archive that stands in for an engine's plan file. */
 const archive = withZipEntry(

@@ -7,10 +7,10 @@ import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagn
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
+import { isZip, readZipEntry, withZipEntry } from "../../../platform/files/zip.ts";
 import type { Plan } from "../../plan.ts";
 import type { SavedSideChannelData } from "../provider/provider-side-channel.ts";
 import type { PlanMetadata } from "./plan-and-apply.ts";
-import { isZip, readZipEntry, withZipEntry } from "./zip.ts";
 
 const entryName = "conn3x.json";
 const version = 2;

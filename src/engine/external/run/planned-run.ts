@@ -35,7 +35,7 @@ export function createSinglePassRun(
         received.push(event);
         options.events(event);
       });
-      session.attached.beginApply();
+      session.attached.beginApply(file);
       const streamed = await runEngineApply(session.engine, file, options, events);
       const outcome = withPendingHandlers(computeApplyOutcome(plan, received, streamed), plan, loaded);
       return withLateReads(outcome, plan, session.attached.log.retryRead);

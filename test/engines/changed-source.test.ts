@@ -1,0 +1,109 @@
+/** Checks the error for a local file that is modified between the plan and the apply. */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { bundleProvider } from "../../provider/testing/bundle.ts";
+import { kinds } from "../../src/resources/index.ts";
+import { openSite, type Site } from "../integration/cli/site.ts";
+import { bundleProgram, type Program } from "../support/program.ts";
+import { compileDirectory } from "./compile-directory.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { openWorkspace } from "./workspace.ts";
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
+
+let provider: { readonly directory: string };
+let program: Program;
+let site: Site;
+beforeAll(async () => {
+  [provider, program] = await Promise.all([bundleProvider("provider/main.ts"), bundleProgram()]);
+});
+afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
+beforeEach(async () => {
+  site = await openSite();
+});
+afterEach(() => site.remove());
+
+/** One row for each kind that reads local files. `copy` is the file on the host that receives the text. */
+const sources = [
+  { kind: "file", source: "local/text", copy: "file", error: "The local file local/text was modified" },
+  { kind: "template", source: "local/text", copy: "template", error: 'The value of "content" differs' },
+  { kind: "tree", source: "local", copy: "tree/text", error: "The local directory local was modified" },
+  { kind: "archive", source: "a.tar", copy: "archive/text", error: "The local file a.tar was modified" },
+];
+
+function writeSources(text: string): void {
+  mkdirSync(join(site.directory, "local"), { recursive: true });
+  writeFileSync(join(site.directory, "local/text"), text);
+  execFileSync("tar", ["-cf", "a.tar", "-C", "local", "text"], { cwd: site.directory });
+}
+
+/** Writes one circuit for each kind, so that the failure of one step does not skip the others. */
+function writeCircuits(): void {
+  const login = /^ {2}hosts = .*?(?=^ {2}step)/ms.exec(site.circuit)![0];
+  const circuits = sources.map(
+    ({ kind, source }) => `circuit "${kind}" {
+${login}
+  step "copy" {
+    ${kind} {
+      path   = "${site.path(kind)}"
+      source = "${source}"
+    }
+  }
+}
+`,
+  );
+  site.write(circuits.join("\n"));
+}
+
+const readCopies = () =>
+  sources.map(({ copy }) =>
+    existsSync(site.path(copy)) ? readFileSync(site.path(copy), "utf8") : undefined,
+  );
+
+test("the table covers every kind that reads local files", () => {
+  const readers = [...kinds.values()].filter(({ localFiles, localTree }) => localFiles?.length || localTree);
+  expect(sources.map(({ kind }) => kind)).toEqual(expect.arrayContaining(readers.map(({ name }) => name)));
+});
+
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
+  for (const way of ["directly", "with -engine"])
+    for (const before of [undefined, "applied\n"]) {
+      const isDefault = engine.name === "tofu" && way === "directly" && before === undefined;
+      test(`${way}: rejects a saved ${before ? "update" : "creation"} whose sources were edited`, {
+        tags: isDefault ? [] : ["exhaustive"],
+      }, async () => {
+        const { directory } = site;
+        writeCircuits();
+        await compileDirectory(directory);
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        const run = async (status: number, command: string, ...args: string[]) => {
+          const result = await (way === "directly"
+            ? workspace.run([command, "-no-color", ...args])
+            : program.run([command, `-engine=${engine.program}`, ...args], {
+                cwd: directory,
+                env: { TF_CLI_CONFIG_FILE: "/dev/null" },
+              }));
+          const output = (result.stdout + result.stderr).replace(/\s+/g, " ");
+          expect(result.status, output).toBe(status);
+          return output;
+        };
+        if (before !== undefined) {
+          writeSources(before);
+          await run(0, "apply", "-auto-approve");
+        }
+        writeSources("reviewed\n");
+        await run(0, "plan", "-out=tfplan");
+        writeSources("edited\n");
+        const output = await run(1, "apply", "tfplan");
+        expect(output).not.toMatch(/inconsistent final plan|bug in the provider/i);
+        for (const { error } of sources) expect(output).toContain(error);
+        expect(readCopies()).toEqual(sources.map(() => before));
+
+        await run(0, "plan", "-out=tfplan");
+        await run(0, "apply", "tfplan");
+        expect(readCopies()).toEqual(sources.map(() => "edited\n"));
+      });
+    }
+});
