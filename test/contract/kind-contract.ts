@@ -26,6 +26,11 @@ export interface KindContract {
    * The reason why the first apply after an import rewrites the object. If unset, that apply must not change the host.
    */
   readonly rewrittenAfterImport?: string;
+  /**
+   * The settings of the first case that the host does not record, and that the user must add to the result of
+   * `-generate-config-out`. If unset, the generated configuration must plan no changes.
+   */
+  readonly notGenerated?: readonly string[];
   /** The reason why a step kind does not support import. If unset, the kind must define `imported`. */
   readonly notImported?: string;
   /**

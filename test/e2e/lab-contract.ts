@@ -1,8 +1,8 @@
 /**
  * @module The contract suite on a lab host, with sudo.
  */
-import { relative } from "node:path";
-import { describe } from "vitest";
+import { join, relative } from "node:path";
+import { describe, test } from "vitest";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
 import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract/kinds.ts";
@@ -11,8 +11,12 @@ import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
 import { allRepeated, onlyCoreRepeated } from "../contract/suites/repeat-tags.ts";
 import { unsupportedSuite } from "../contract/suites/unsupported-suite.ts";
+import { findEngines } from "../engines/engine.ts";
+import { checkGeneratedConfiguration } from "../engines/generated-configuration.ts";
 import type { TestHosts } from "../support/lab/host.ts";
-import { selectedProfile } from "../support/lab/profiles.ts";
+import { defaultProfile, selectedProfile } from "../support/lab/profiles.ts";
+
+const provider = { directory: join(import.meta.dirname, "../../dist/provider") };
 
 /**
  * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
@@ -53,10 +57,19 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
     ...lifecycleCases.filter(({ type }) => contracts.get(type)!.labLife === undefined),
     ...labCases,
   ];
+  const engines = selectedProfile() === defaultProfile ? findEngines() : [];
   describe("contract", () => {
     fullSuite(stage, lives.filter(runsHere), ["exhaustive"], {
       // The general cases also run on the demo host.
       getTags: (row) => (labCases.includes(row) ? onlyCoreRepeated : allRepeated),
+      defineImportTests(row, subject) {
+        for (const engine of engines) {
+          const tags = row.type === "conn3x_sudoers" && engine.name === "tofu" ? [] : ["exhaustive"];
+          test(`${engine.name} generates its configuration`, { tags }, async () =>
+            checkGeneratedConfiguration(subject(), engine, provider),
+          );
+        }
+      },
     });
     adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
     ownershipSuite(

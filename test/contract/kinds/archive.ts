@@ -19,6 +19,7 @@ const life = {
 export const contract: KindContract = {
   type: "conn3x_archive",
   labTest: "software/archive.test.ts",
+  notGenerated: ["host_source", "strip"],
   valid: { path: "/a", url: "https://example.com/a.tgz" },
   invalid: [
     [{ path: "a" }, "path"],

@@ -10,6 +10,7 @@ const web = (root: string) => ({
 export const contract: KindContract = {
   type: "conn3x_certificate",
   labTest: "software/certificate.test.ts",
+  notGenerated: ["key_path"],
   valid: { path: "/a", key_path: "/k", common_name: "a" },
   invalid: [
     [{ path: "a" }, "path"],

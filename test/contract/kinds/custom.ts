@@ -11,6 +11,7 @@ const inFile = (root: string) => ({
 export const contract: KindContract = {
   type: "conn3x_custom",
   labTest: "kinds/custom.test.ts",
+  notGenerated: ["read", "want", "create", "delete", "cwd"],
   valid: { name: "a", read: "b", want: "c", create: "d" },
   invalid: [
     ...["name", "read", "create", "update", "delete", "cwd", "user"].map(

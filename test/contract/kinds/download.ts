@@ -8,6 +8,7 @@ const two = { url: "http://127.0.0.1:8080/two" };
 export const contract: KindContract = {
   type: "conn3x_download",
   labTest: "software/download.test.ts",
+  notGenerated: ["url"],
   valid: { path: "/a", url: "https://example.com/a" },
   invalid: [
     [{ path: "a" }, "path"],

@@ -8,6 +8,7 @@ export const contract: KindContract = {
   type: "conn3x_replace",
   notRemoved: "the replaced text is not kept",
   labTest,
+  notGenerated: ["replacement"],
   valid: settings("/a"),
   invalid: [
     ...invalidPaths,

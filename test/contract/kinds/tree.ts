@@ -11,6 +11,7 @@ const settings = (root: string) => ({
 export const contract: KindContract = {
   type: "conn3x_tree",
   labTest,
+  notGenerated: ["source"],
   valid: settings("/a"),
   invalid: [
     ...invalidPaths,

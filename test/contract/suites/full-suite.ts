@@ -5,9 +5,14 @@ import { kinds } from "../../../src/resources/index.ts";
 import type { ContractHost, ContractTestFixture } from "../../../src/sdk/testing/fixture.ts";
 import { type ContractTestOptions, defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
-import { createCaseFixture } from "./case-fixture.ts";
+import { type CaseFixture, createCaseFixture } from "./case-fixture.ts";
 import { checkImport } from "./check-import.ts";
 import { checkKills } from "./check-kills.ts";
+
+export interface FullSuiteOptions extends Pick<ContractTestOptions, "getTags"> {
+  /** Defines further tests for the first case of each kind that supports import. */
+  readonly defineImportTests?: (row: LifecycleCase, subject: () => CaseFixture) => void;
+}
 
 /**
  * Defines the lifecycle, import and kill tests for the given cases.
@@ -17,17 +22,19 @@ export function fullSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
   tags: string[] = [],
-  options: Pick<ContractTestOptions, "getTags"> = {},
+  { defineImportTests, ...options }: FullSuiteOptions = {},
 ): void {
   const sessions = createSessionPool();
   afterAll(() => sessions.close());
   const defineExtraTests = ({ row, root }: ContractTestFixture): void => {
     const kind = kinds.get(row.type)!;
     const subject = () => createCaseFixture(stage(), sessions, row, root());
-    if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type))
+    if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type)) {
+      defineImportTests?.(row, subject);
       test("is imported without being replaced, and kept when it is removed", { tags }, () =>
         checkImport(subject()),
       );
+    }
     // This test repeats the life cycle once per write, which takes many minutes on the emulated virtual machine.
     test("completes or undoes a run that was killed after any write", { tags, timeout: 1_200_000 }, () =>
       checkKills(subject()),

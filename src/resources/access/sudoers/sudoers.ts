@@ -212,7 +212,10 @@ function readValues({
   if (isDesiredAbsent(settings)) return { state: "present" };
   const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
   const text = `${isUnsafe ? "# (this file is writable by users other than root)\n" : ""}${getFileText(facts)}`;
-  return { rendered: redactPrivateText(facts, settings.rendered) ?? text };
+  return {
+    ...(isImport && { content: getFileText(facts) }),
+    rendered: redactPrivateText(facts, settings.rendered) ?? text,
+  };
 }
 
 function warnIfIneffective({

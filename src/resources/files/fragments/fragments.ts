@@ -166,6 +166,7 @@ const hasContent = (facts: FragmentFacts, assembled: Buffer): boolean =>
 function readValues({
   settings,
   facts,
+  isImport,
 }: ReadRequest<FragmentsSettings, FragmentFacts>): PartialValues<FragmentsSettings> {
   const { file, content, others, problem } = facts;
   const metadata = file ? observeMetadata(file, settings) : {};
@@ -174,6 +175,7 @@ function readValues({
       ...metadata,
       assembled: problem === undefined && hasContent(facts, assemble(settings, others)),
     };
+  if (isImport) return { ...metadata, ...importAsOnePart(facts) };
   if (settings.parts === null) return metadata;
   // The content is not shown if it is withheld, or if there are later edits, which may be sensitive.
   if (facts.uneditedHash !== undefined || file?.hidden) {
@@ -182,6 +184,14 @@ function readValues({
     return { ...metadata, rendered: hasContent(facts, assembled) ? assembled.toString() : placeholder };
   }
   return { ...metadata, rendered: redactPrivateText(facts, settings.rendered ?? "") ?? getFileText(facts) };
+}
+
+/** Returns the content of an imported file as a single part, unless it is private or cannot be stored as a string. */
+function importAsOnePart(facts: FragmentFacts): PartialValues<FragmentsSettings> {
+  const { content, file } = facts;
+  if (content === undefined || file?.hidden || redactPrivateText(facts, "") !== undefined) return {};
+  const text = content.toString().normalize("NFC");
+  return content.equals(Buffer.from(text)) ? { parts: { imported: text }, rendered: text } : {};
 }
 
 const refuseAssembly = (path: string, problem: string): Refusal => ({

@@ -43,6 +43,7 @@ import {
 } from "../systemd_unit/operations.ts";
 import { dropInFollowUp, warnOfOverrides } from "../systemd_unit/overrides.ts";
 import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
+import { parseUnits } from "./parse-units.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
 import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
 
@@ -91,11 +92,13 @@ export const timerKind = defineStep({
     exists: ({ facts }) => facts.files[0]?.content !== undefined,
     values: ({
       settings,
+      isImport,
       facts: {
         files: [timer, service],
         unit,
       },
     }) => ({
+      ...(isImport && parseUnits(settings.name, getFileText(timer!), getFileText(service!))),
       ...driftedValues(timerSettings, settings, { enabled: unit?.enabled }, { enabled: unit?.running }),
       rendered: joinUnits(getFileText(timer!), getFileText(service!)),
     }),

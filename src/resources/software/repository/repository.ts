@@ -33,6 +33,7 @@ import {
 } from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlatSuite } from "./formats.ts";
+import { parseDefinition } from "./parse-definition.ts";
 import { definitionSettings, keySettings, type RepositorySettings, repositorySettings } from "./schema.ts";
 import { deleteRepository, writeRepository } from "./write.ts";
 
@@ -91,7 +92,12 @@ export const repositoryKind = defineStep({
   read: {
     query: repositoryFacts,
     exists: ({ facts }) => facts.definition !== null,
-    values: ({ settings, facts }) => readValues(settings, facts),
+    values({ settings, facts, isImport }) {
+      const values = readValues(settings, facts);
+      if (!isImport) return values;
+      const identity = { name: settings.name, url: values.url ?? "" };
+      return { ...values, ...parseDefinition(facts.format, identity, values.rendered ?? "") };
+    },
     differences: {
       manager: () => [{ text: "The host now uses a different package manager." }],
       key_sha256: ({ expected, found }) =>
