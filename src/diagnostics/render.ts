@@ -3,6 +3,7 @@ import type { Colors } from "picocolors/types";
 import { formatPath } from "../values/path.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { enclosingBlocks } from "./enclosing-blocks.ts";
+import { findProgramLocation } from "./program-location.ts";
 import { snippetLines } from "./snippet.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { maskSourceSecrets } from "./source-masking.ts";
@@ -58,7 +59,15 @@ function locationLines(diagnostic: Diagnostic, options: DiagnosticRenderOptions)
   if (diagnostic.range === undefined) return instance === undefined ? [] : [`  ${instance}`];
   const source = `  ${formatRange(diagnostic.range)}:`;
   const snippet = snippetLines(diagnostic.range, options.colors, options.width - 1).map((line) => ` ${line}`);
-  return [...(instance === undefined ? [] : [`  ${instance},`]), source, ...snippet];
+  const program = findProgramLocation(diagnostic.range);
+  const origin =
+    program && `  ${formatLocation(formatNameLine(program.file), program.line)}, which generated the text`;
+  return [
+    ...(instance === undefined ? [] : [`  ${instance},`]),
+    ...(origin ? [origin] : []),
+    source,
+    ...snippet,
+  ];
 }
 
 /**

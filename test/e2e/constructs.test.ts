@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { layOutMirror } from "../../scripts/mirror.mjs";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
@@ -49,7 +49,7 @@ describeLab("circuits in TypeScript", () => {
 
   async function synth(project: string): Promise<void> {
     await node(project, join(root, "node_modules/typescript/bin/tsc"));
-    expect(await node(project, "dist/main.js")).toMatchObject({ stderr: "" });
+    expect(await node(project, "--enable-source-maps", "dist/main.js")).toMatchObject({ stderr: "" });
   }
 
   function configuration(path: string, variables: object) {
@@ -87,6 +87,38 @@ describeLab("circuits in TypeScript", () => {
     });
   });
 
+  test("errors name the line of the TypeScript file, during synthesis and in a plan", async () => {
+    const program = (mode: string) => `import { App, Circuit, file, Variable } from "conn3x/constructs";
+
+type ErasedByTheCompiler = never;
+
+const app = new App({ outdir: "lines" });
+const mode = new Variable<string>(app, "mode", { default: "99" });
+new Circuit(app, "web", { hosts: { a: "127.0.0.1" } }).step(
+  "motd",
+  file({
+    path: "/a",
+    content: "",
+    mode: ${mode},
+  }),
+);
+app.synth();
+`;
+    const project = join(projects, "standalone");
+    const original = readFileSync(join(project, "main.ts"));
+    onTestFinished(() => writeFileSync(join(project, "main.ts"), original));
+    writeFileSync(join(project, "main.ts"), program('"99"'));
+    await expect(synth("standalone")).rejects.toMatchObject({
+      stderr: expect.stringContaining("on main.ts line 12,"),
+    });
+    writeFileSync(join(project, "main.ts"), program("mode.value"));
+    await synth("standalone");
+    expect(await conn3x(join(project, "lines"), "plan")).toMatchObject({
+      status: 1,
+      output: expect.stringContaining("on main.ts line 12,"),
+    });
+  });
+
   test.runIf(engine)(
     "cdktn: configures an existing host, and a host whose address is created in the same plan",
     async () => {
@@ -116,6 +148,8 @@ describeLab("circuits in TypeScript", () => {
         onHost("cat /etc/motd /etc/profile.d/editor.sh /etc/office-token; stat -c ' %a' /etc/office-token");
       const expected =
         "This is WEB1. Your editor is set in /etc/profile.d/editor.sh.\nexport EDITOR=vim\ns3cr3t 400\n";
+      // `cdktf deploy` runs `providers lock`, which ignores mirrors, unless this file exists.
+      expect(readFileSync(join(directory, ".terraform.lock.hcl"), "utf8")).toBe("");
       await apply();
       expect(await found()).toBe(expected);
       expect(readFileSync(join(projects, "cdktf/terraform.office.tfstate"), "utf8")).not.toContain("s3cr3t");

@@ -1,5 +1,6 @@
 /** @module Lists the OpenTofu blocks that each `circuit` block compiles to, in output order. */
 import { basename } from "node:path";
+import { findProgramLocation } from "../../diagnostics/program-location.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { isGeneratedName } from "../calls/module-interface-names.ts";
@@ -79,5 +80,10 @@ function buildMemberBlocks(
 }
 
 /** Formats a source location without its directory, so that the output does not depend on the working directory. */
-const formatOrigin = (range: SourceRange): string =>
-  `${basename(range.file.name)}:${range.file.lineOf(range.start)}`;
+function formatOrigin(range: SourceRange): string {
+  const { file, line } = findProgramLocation(range) ?? {
+    file: range.file.name,
+    line: range.file.lineOf(range.start),
+  };
+  return `${basename(file)}:${line}`;
+}

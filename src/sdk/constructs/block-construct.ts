@@ -1,5 +1,6 @@
 /** @module Defines the base class for constructs that are synthesized to one configuration block. */
 import { Construct, type IConstruct } from "constructs";
+import { recordCallSite } from "./call-site.ts";
 import { getTarget, SynthesisError } from "./synthesis-target.ts";
 
 export interface ConfigBlockConstructProps {
@@ -39,6 +40,7 @@ export abstract class ConfigBlockConstruct extends Construct {
     readonly owner: IConstruct = getTarget(scope).root,
   ) {
     super(scope, id);
+    recordCallSite(this, new.target);
     const path = this.node.scopes.slice(owner.node.scopes.length);
     this.name = name ?? path.map(({ node }) => node.id).join("_");
   }

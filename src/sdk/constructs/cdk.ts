@@ -4,16 +4,19 @@
  * Circuits are written to separate files next to `cdk.tf.json`. Inside that file they would be plain resources, and
  * would lose their host batches, tags and host groups.
  */
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import type { TerraformStack } from "cdktn";
 import { Construct } from "constructs";
+import { writeFileSync } from "../../platform/files/write.ts";
 import { Block } from "./blocks.ts";
+import { recordCallSite } from "./call-site.ts";
 import { expr } from "./expression.ts";
 import { hasPlaceholder } from "./expression-placeholder.ts";
 import type { Inputs } from "./input-types.ts";
 import type { Ssh } from "./kinds.generated.ts";
-import { addTarget, type CdkTokenAdapter, SynthesisError } from "./synthesis-target.ts";
+import { addTarget, type CdkTokenAdapter, getTarget, SynthesisError } from "./synthesis-target.ts";
 import { synthesize } from "./synthesize.ts";
 import { writeAndCompile } from "./write-synthesized-files.ts";
 
@@ -34,15 +37,16 @@ export class Conn3xProvider extends Construct {
     const cdk = loadCdk(this);
     const stack = cdk.TerraformStack.of(this);
     extendSynthesis(cdk, stack);
-    new Block(this, "provider", { type: "provider", labels: ["conn3x"], body: props });
+    recordCallSite(
+      new Block(this, "provider", { type: "provider", labels: ["conn3x"], body: props }),
+      new.target,
+    );
 
     // Guard against stale generated files, since the CDK never cleans its output directory. The files refer to this
     // local value, so they fail validation once this construct is removed from the stack.
     new cdk.TerraformLocal(this, "present", true).overrideLogicalId("stack_has_a_Conn3xProvider");
-    new Block(this, "guard", {
-      type: "locals",
-      body: { conn3x_files_are_current: expr`local.stack_has_a_Conn3xProvider` },
-    });
+    const body = { conn3x_files_are_current: expr`local.stack_has_a_Conn3xProvider` };
+    recordCallSite(new Block(this, "guard", { type: "locals", body }), new.target);
 
     // Synthesize the Conn3x constructs from a `toTerraform` hook. The CDK collects cross-stack references during that
     // phase, so it would miss any references that are resolved later.
@@ -90,8 +94,18 @@ function extendSynthesis(cdk: CdkLibrary, stack: TerraformStack): void {
           "A string in a CDK construct contains a Conn3x expression. Wrap the expression in Token.asString(expression).",
         );
       process.stderr.write(writeAndCompile(stack));
+      createLockFile(getTarget(stack).directory());
     },
   };
+}
+
+/**
+ * Creates an empty dependency lock file unless the stack has one. Without the file, `cdktf deploy` and `cdktn deploy`
+ * run `providers lock`, which ignores mirrors and fails for a provider that is not in a registry. `init` fills the file.
+ */
+function createLockFile(directory: string): void {
+  const path = join(directory, ".terraform.lock.hcl");
+  if (!existsSync(path)) writeFileSync(path, "");
 }
 
 function createTokenAdapter({

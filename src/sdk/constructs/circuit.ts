@@ -4,6 +4,7 @@
  */
 import type { Construct } from "constructs";
 import { type CommonCircuitBlockOptions, ConfigBlockConstruct, type Dependency } from "./block-construct.ts";
+import { recordCallSite } from "./call-site.ts";
 import { expr } from "./expression.ts";
 import type { Input, Inputs } from "./input-types.ts";
 import type { Definition } from "./kind.ts";
@@ -85,7 +86,7 @@ export class Circuit extends ConfigBlockConstruct {
     definition: Definition<"step", S, A>,
     options?: StepOptions<NoInfer<S>>,
   ): Step<S, A> {
-    return new Step(this, id, definition, options);
+    return recordCallSite(new Step(this, id, definition, options), this.step);
   }
 
   /** Adds a handler and returns it, so that steps can list it in `notify`. */
@@ -94,7 +95,7 @@ export class Circuit extends ConfigBlockConstruct {
     definition: Definition<"handler", S, A>,
     options?: HandlerOptions,
   ): Handler<S, A> {
-    return new Handler(this, id, definition, options);
+    return recordCallSite(new Handler(this, id, definition, options), this.handler);
   }
 
   /**
@@ -105,7 +106,7 @@ export class Circuit extends ConfigBlockConstruct {
     id: string,
     options: ModuleOptions<Source>,
   ): Module<Outputs, Source> {
-    return new Module(this, id, options);
+    return recordCallSite(new Module(this, id, options), this.module);
   }
 
   toBody(): object {

@@ -1,6 +1,7 @@
 /** @module Tracks synthesis targets. A target is an `App` or a CDK stack together with its output directory. */
 import { relative, sep } from "node:path";
 import type { IConstruct } from "constructs";
+import { findCallSite } from "./call-site.ts";
 
 /** An adapter that detects and resolves CDK tokens, which are placeholders for values that are computed later. */
 export interface CdkTokenAdapter {
@@ -15,12 +16,15 @@ export interface SynthesisTarget {
   readonly tokens?: CdkTokenAdapter;
 }
 
-/** An error in the definition of a construct. The message starts with the construct's path. */
+/** An error in the definition of a construct. The message starts with the construct's path and source line. */
 export class SynthesisError extends Error {
   override readonly name = "SynthesisError";
 
-  constructor({ node }: IConstruct, message: string) {
-    super(node.path === "" ? message : `[${node.path}] ${message}`);
+  constructor(construct: IConstruct, message: string) {
+    const { path } = construct.node;
+    const site = findCallSite(construct);
+    const prefix = site === undefined ? "" : `${site.file}:${site.line}: `;
+    super(path === "" ? message : `${prefix}[${path}] ${message}`);
   }
 }
 

@@ -41,8 +41,16 @@ function circuitJson(circuit: ConfigBlockConstruct): Json<number> {
   return [[elementJson(circuit), ...members]];
 }
 
-const elementJson = (element: ConfigBlockConstruct): Json<number> =>
-  bodyJson(element.blockType, element.toBody(), element);
+const bodyOwners = new WeakMap<object, IConstruct>();
+
+/** Returns the construct that an object in the result of {@link synthesize} is the body of, if there is one. */
+export const getBodyOwner = (value: object): IConstruct | undefined => bodyOwners.get(value);
+
+function elementJson(element: ConfigBlockConstruct): Json<number> {
+  const body = bodyJson(element.blockType, element.toBody(), element);
+  bodyOwners.set(Object(body), element);
+  return body;
+}
 
 function bodyJson(type: string, body: object, scope: ConfigBlockConstruct): Json<number> {
   if (Array.isArray(body)) return body.map((one) => bodyJson(type, one, scope));

@@ -8,6 +8,7 @@ import type { IConstruct } from "constructs";
 import { formatLocation } from "../../diagnostics/render.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { runProgramSync } from "../../platform/process/start.ts";
+import { printWithLineMap } from "./line-map.ts";
 import { getTarget, SynthesisError } from "./synthesis-target.ts";
 import { synthesize } from "./synthesize.ts";
 
@@ -21,7 +22,7 @@ export function writeAndCompile(root: IConstruct): string {
   const directory = getTarget(root).directory();
   mkdirSync(directory, { recursive: true });
   for (const [name, content] of Object.entries(files))
-    writeFileSync(join(directory, name), `${JSON.stringify(content, undefined, 2)}\n`);
+    writeFileSync(join(directory, name), printWithLineMap(Object(content)));
   // Compile in a child process, because CDK synthesis is synchronous and each process can load plug-ins from only one
   // directory.
   const { status, stderr, error } = runProgramSync(
