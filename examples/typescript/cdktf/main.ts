@@ -5,7 +5,7 @@ const app = new App();
 const stack = new TerraformStack(app, "office");
 new Conn3xProvider(stack, "conn3x");
 
-const hosts = new TerraformVariable(stack, "hosts", {});
+const hosts = new TerraformVariable(stack, "hosts", { type: "any" });
 const token = new TerraformVariable(stack, "token", { type: "string", sensitive: true });
 const office = new Circuit(stack, "office", { hosts: hosts.value, ssh: { become: true } });
 

@@ -33,7 +33,7 @@ const app = new App();
 
 // This stack configures existing machines, so it works with any engine.
 const existing = new TerraformStack(app, "existing");
-journal(existing, { hosts: new TerraformVariable(existing, "hosts", {}).value });
+journal(existing, { hosts: new TerraformVariable(existing, "hosts", { type: "any" }).value });
 
 // This stack creates a machine, which requires OpenTofu or Terraform. `terraform_data` is a
 // placeholder for a cloud resource whose address is unknown until it is created. With AWS, you

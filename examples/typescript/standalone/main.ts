@@ -23,7 +23,7 @@ const app = new App({
   ],
 });
 
-const hosts = new Variable<Record<string, string | Host>>(app, "hosts");
+const hosts = new Variable<Record<string, string | Host>>(app, "hosts", { type: "any" });
 const jobs = new Circuit(app, "jobs", { hosts: hosts.value, ssh: { become: true }, rollout: { batch: 1 } });
 
 const mail = new Worker(jobs, "mail", { QUEUE: `mail@${host.name}` });
