@@ -52,6 +52,7 @@ const others = [
   "K",
   "J",
   "generate-config-out",
+  "-skip-provider-lock",
   "-check",
   "-dry",
   "-serial",
