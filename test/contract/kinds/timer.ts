@@ -22,7 +22,6 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "every update makes systemd reload its units if they are stale",
   labLife: [
     {
       settings: () => settings,
