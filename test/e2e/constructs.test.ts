@@ -88,7 +88,7 @@ describeLab("circuits in TypeScript", () => {
   });
 
   test("errors name the line of the TypeScript file, during synthesis and in a plan", async () => {
-    const program = (mode: string) => `import { App, Circuit, file, Variable } from "conn3x/constructs";
+    const program = (mode: string) => `import { App, Circuit, expr, file, Variable } from "conn3x/constructs";
 
 type ErasedByTheCompiler = never;
 
@@ -107,7 +107,7 @@ app.synth();
     const project = join(projects, "standalone");
     const original = readFileSync(join(project, "main.ts"));
     onTestFinished(() => writeFileSync(join(project, "main.ts"), original));
-    writeFileSync(join(project, "main.ts"), program('"99"'));
+    writeFileSync(join(project, "main.ts"), program("expr<string>`step.missing.mode`"));
     await expect(synth("standalone")).rejects.toMatchObject({
       stderr: expect.stringContaining("on main.ts line 12,"),
     });
