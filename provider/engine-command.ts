@@ -21,7 +21,8 @@ export function classifyCommand(args: readonly string[], environment: NodeJS.Pro
   return command === "apply" && !all.includes("-refresh=") ? "yes" : "possible";
 }
 
-function readEngineArguments(): readonly string[] {
+/** Returns the arguments of the engine that started this process, or an empty list if they are unavailable. */
+export function readEngineArguments(): readonly string[] {
   try {
     const words =
       process.platform === "linux"

@@ -4,12 +4,13 @@
  * Source: `internal/plans/internal/planproto/planfile.proto` in OpenTofu 1.12.
  */
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
+import { expandSshSettings } from "../src/core/index.ts";
 import { readRegular } from "../src/platform/files/read-regular.ts";
 import { readZipEntry } from "../src/platform/files/zip.ts";
-import { readParentArguments } from "../src/platform/process/parent-arguments.ts";
 import { decodeMsgpack } from "../src/values/msgpack/msgpack.ts";
 import type { Type } from "../src/values/type.ts";
 import type { Value } from "../src/values/value.ts";
+import { readEngineArguments } from "./engine-command.ts";
 
 /** The planned change of one resource instance in a plan file. */
 export interface SavedChange {
@@ -30,9 +31,7 @@ const replaceActions = [6, 7, 10];
  * providers in the directory that `-chdir` selects, so a relative path is also valid in this process.
  */
 export async function findAppliedPlanFile(): Promise<string | undefined> {
-  const [command, ...operands] = (await readParentArguments())
-    .slice(1)
-    .filter((word) => !word.startsWith("-"));
+  const [command, ...operands] = readEngineArguments().filter((word) => /^[^-]/.test(word));
   return command === "apply" ? operands.at(-1) : undefined;
 }
 
@@ -60,7 +59,7 @@ function decodeChanges(plan: Uint8Array, name: string, type: Type): readonly Sav
     const isReplacement = replaceActions.includes(action);
     if (!isReplacement && !createAndUpdateActions.includes(action)) return [];
     const [after] = readFields(readFields(change, field.values).at(-1)!, field.msgpack);
-    return [{ planned: decodeMsgpack(after!, type), isReplacement }];
+    return [{ planned: expandSshSettings(decodeMsgpack(after!, type)), isReplacement }];
   });
 }
 
