@@ -28,7 +28,14 @@ import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { type CircuitCompileResult, lowerCircuit } from "./lower/circuit.ts";
 import { buildProviderSettings, withProviderSettings } from "./lower/provider-settings.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
-import type { BackendBlock, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
+import type {
+  BackendBlock,
+  CompiledMembers,
+  Configuration,
+  NamedExpression,
+  SkippedDeclarations,
+} from "./model.ts";
+import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 import { findGaps } from "./source/syntax-error-ranges.ts";
 
@@ -83,11 +90,18 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const add: DiagnosticCallback = (diagnostic) => void diagnostics.push(diagnostic);
   const report =
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
-  const found = declareAll(sources, { kinds: options.kinds, modules, report });
+  parsed.merged.diagnostics.forEach(report);
+  const context = { kinds: options.kinds, modules, report };
+  const found = declareAll(parsed.merged.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
   const circuits = compileCircuits(found, options, report);
-  const declared = mergeDeclarations(found, circuits, files, report);
+  const members = {
+    resources: circuits.flatMap((lowered) => lowered.resources),
+    calls: circuits.flatMap((lowered) => lowered.calls),
+  };
+  const overridden = overrideCompiledBlocks(members, parsed.merged.unmatched, found, context);
+  const declared = mergeDeclarations(found, circuits, overridden, files, report);
   const reported = new Set(diagnostics.map(positionKey));
   const reportNew: DiagnosticCallback = (problem) => {
     if (!reported.has(positionKey(problem))) report(problem);
@@ -108,6 +122,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     sources,
     circuits: compiled,
     ...declared,
+    ...(parsed.merged.unmatched.length > 0 ? { beforeOverrides: members } : {}),
     moved,
     removed: found.removed,
     imports: found.imports,
@@ -128,14 +143,15 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
 function mergeDeclarations(
   found: DirectoryDeclarations,
   circuits: readonly CircuitCompileResult[],
+  members: CompiledMembers,
   files: readonly SourceFile[],
   report: DiagnosticCallback,
 ): DeclaredObjects {
-  const all = [...circuits.flatMap((lowered) => lowered.resources), ...found.resources];
+  const all = [...members.resources, ...found.resources];
   const inOrder = sortBySourceOrder(all, files);
   const resources = [...indexByName(inOrder, (resource) => resource.address, "resource", report).values()];
   const generated = generateModuleInterface(found.circuits);
-  const calls = [...circuits.flatMap((lowered) => lowered.calls), ...found.modules];
+  const calls = [...members.calls, ...found.modules];
   const allLocals = [
     ...generated.locals,
     ...circuits.flatMap((lowered) => [lowered.hosts, ...lowered.callLocals]),

@@ -30,6 +30,11 @@ export interface Configuration {
    * `web__nginx`.
    */
   readonly modules: ReadonlyMap<string, ModuleCall>;
+  /**
+   * The compiled resources and module calls before override files changed them. The generated files contain this form,
+   * because OpenTofu merges the override files itself. Absent if no override file changes them.
+   */
+  readonly beforeOverrides?: CompiledMembers;
   /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];
@@ -53,6 +58,12 @@ export interface Configuration {
   readonly gaps?: readonly SourceRange[];
   /** The declarations that were skipped because they contain errors. Absent if nothing was skipped. */
   readonly skipped?: SkippedDeclarations;
+}
+
+/** The resources and module calls that the circuits of one directory compile to. */
+export interface CompiledMembers {
+  readonly resources: readonly Resource[];
+  readonly calls: readonly ModuleCall[];
 }
 
 /** The declarations that were skipped because of errors. References to them are not reported as undeclared. */

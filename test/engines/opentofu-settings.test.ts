@@ -143,5 +143,5 @@ test("an override file that Terraform does not read stops state push", async () 
   const input = JSON.stringify({ version: 4, serial: 1, lineage: "a", outputs: {}, resources: [] });
   const options = { cwd: site.directory, env: { CONN3X_ENGINE: engine }, input };
   const { status, stderr } = await program.run(["state", "push", "-"], options);
-  expect([status, stderr]).toEqual([1, expect.stringContaining("Override files are not supported")]);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("Unsupported state encryption")]);
 });

@@ -37,7 +37,15 @@ export interface Program {
 }
 
 export async function bundleProgram(): Promise<Program> {
-  const file = join(await sharedBundle("cli", (directory) => buildCli(directory, "1.2.3")), "conn3x.cjs");
+  return openProgram(
+    join(await sharedBundle("cli", (directory) => buildCli(directory, "1.2.3")), "conn3x.cjs"),
+  );
+}
+
+/** The CLI in `dist`, for the test tiers that run after `npm run build`. */
+export const builtProgram: Program = openProgram(join(import.meta.dirname, "../../dist/conn3x.cjs"));
+
+function openProgram(file: string): Program {
   return {
     file,
     run: (args, options = {}) => run(process.execPath, [file, ...args], options),

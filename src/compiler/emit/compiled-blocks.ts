@@ -68,10 +68,12 @@ const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): re
   localsBlock(locals.get(inheritedHostsLocalName)!),
 ];
 
-function buildMemberBlocks(
-  { facts, sequence }: Circuit,
-  { resources, modules }: Configuration,
-): readonly Block[] {
+function buildMemberBlocks({ facts, sequence }: Circuit, configuration: Configuration): readonly Block[] {
+  const { resources, calls } = configuration.beforeOverrides ?? {
+    resources: configuration.resources,
+    calls: [...configuration.modules.values()],
+  };
+  const modules = new Map(calls.map((call) => [call.name, call]));
   const byAddress = new Map(resources.map((resource) => [resource.address, resource]));
   return (facts === undefined ? sequence : [facts, ...sequence]).map((address) => {
     const [type, name = ""] = address.split(".");

@@ -118,9 +118,9 @@ describe("loading a directory", () => {
     ["an empty directory", {}, "No configuration files"],
     ["invalid JSON", { "a.tf.json": "{" }, "Invalid JSON"],
     [
-      "override files",
-      { "a_override.tf": "locals {\n}\n" },
-      "Override files are not supported by this version",
+      "an override without an original",
+      { "a_override.tf": "locals {\n  a = 1\n}\n" },
+      "Missing declaration to override",
     ],
   ])("reports an error for %s", async (_, files, summary) => {
     const { diagnostics } = await load(files as Record<string, string>);

@@ -15,7 +15,7 @@ import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration } from "../model.ts";
 import { readHeader } from "../outputs/generated-file-header.ts";
-import { getSourceType, isOverride, selectSourceNames } from "./configuration-files.ts";
+import { getSourceType, selectSourceNames } from "./configuration-files.ts";
 import {
   checkReadyMade,
   findSourceExpression,
@@ -69,7 +69,8 @@ async function loadDirectory(
   const parsed = parseSources(files, kinds);
   const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
   const modules = new Map<string, Configuration>();
-  for (const block of parsed.sources.flatMap(({ body }) => findModuleBlocks(body))) {
+  const { sources, unmatched } = parsed.merged;
+  for (const block of findModuleBlocks([...sources.flatMap(({ body }) => body.items), ...unmatched])) {
     const source = readModuleSource(block);
     if (source !== undefined && isUnprefixedPath(source))
       diagnostics.push(unprefixedPathError(source, block));
@@ -145,11 +146,11 @@ async function loadModule(
   return { configuration: await loading };
 }
 
-/** Returns the `module` blocks in a file, both at the top level and inside `circuit` blocks. */
-const findModuleBlocks = ({ items }: HclBody): readonly Block[] =>
+/** Returns the `module` blocks among the items of a file, both at the top level and inside `circuit` blocks. */
+const findModuleBlocks = (items: HclBody["items"]): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
-    return item.type === "circuit" ? findModuleBlocks(item.body) : item.type === "module" ? [item] : [];
+    return item.type === "circuit" ? findModuleBlocks(item.body.items) : item.type === "module" ? [item] : [];
   });
 
 interface DirectorySourceFiles {
@@ -176,10 +177,10 @@ async function readSources(directory: string, mayBeEmpty: boolean): Promise<Dire
     const file = await readSource(join(directory, name), diagnostics);
     incomplete ||= file === undefined;
     if (file === undefined) continue;
-    const problem = checkSource(name, file);
+    const problem = checkGeneratedFile(file);
     if (problem !== undefined) diagnostics.push(problem);
     if (readHeader(file.text) !== undefined) compiled.push(name);
-    else if (problem?.severity !== "error") files.push(file);
+    else files.push(file);
   }
   if (!mayBeEmpty && files.length === 0 && diagnostics.length === 0) {
     diagnostics.push(noConfigurationError(directory, compiled));
@@ -206,26 +207,14 @@ async function readSource(path: string, diagnostics: Diagnostic[]): Promise<Sour
   }
 }
 
-function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
+function checkGeneratedFile(file: SourceFile): Diagnostic | undefined {
   const header = readHeader(file.text);
-  if (header !== undefined) {
-    return header.intact
-      ? undefined
-      : warningDiagnostic(
-          "generated-file-modified",
-          `Generated file ${file.name} was modified`,
-          `This file is generated from ${header.source}. Conn3x reads only the source, so the manual changes have no effect. Make the changes in the source instead.`,
-        );
-  }
-  if (isOverride(name)) {
-    return errorDiagnostic(
-      "unsupported-feature",
-      "Override files are not supported by this version",
-      `OpenTofu would merge ${file.name} into the other files, but Conn3x cannot. Move its settings into the blocks that they override.`,
-      { range: { file, start: 0, end: 0 } },
-    );
-  }
-  return undefined;
+  if (header === undefined || header.intact) return undefined;
+  return warningDiagnostic(
+    "generated-file-modified",
+    `Generated file ${file.name} was modified`,
+    `This file is generated from ${header.source}. Conn3x reads only the source, so the manual changes have no effect. Make the changes in the source instead.`,
+  );
 }
 
 function noConfigurationError(directory: string, compiled: readonly string[]): Diagnostic {

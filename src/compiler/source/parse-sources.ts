@@ -5,10 +5,13 @@ import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { parseJsonFile } from "../json/block-body.ts";
 import type { ParsedFile } from "../model.ts";
+import { type MergedSources, mergeOverrideFiles } from "../overrides/merge-override-files.ts";
 import { isJsonSource } from "./configuration-files.ts";
 
 export interface ParsedSources {
+  /** The files as written. */
   readonly sources: readonly ParsedFile[];
+  readonly merged: MergedSources;
   /** The syntax errors in all files. */
   readonly diagnostics: readonly Diagnostic[];
   /** The files whose block structure could not be recovered after a syntax error. */
@@ -16,7 +19,7 @@ export interface ParsedSources {
 }
 
 /**
- * Parses each file as HCL or JSON, depending on its name.
+ * Parses each file as HCL or JSON, depending on its name, and merges the override files.
  *
  * @param files the files in load order, excluding files that the compiler generated
  */
@@ -33,5 +36,5 @@ export function parseSources(files: readonly SourceFile[], kinds: KindRegistry):
     if (isUnclear) unclear.add(file);
     return { file, ...parsed };
   });
-  return { sources, diagnostics, unclear };
+  return { sources, merged: mergeOverrideFiles(sources), diagnostics, unclear };
 }

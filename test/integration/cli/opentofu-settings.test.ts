@@ -143,12 +143,12 @@ describe("state encryption", () => {
   test("an encryption block also stops the commands that do not evaluate the configuration", () =>
     expectRefusal(writing, "block"));
 
-  test("an override file, which may configure encryption, stops state push", async () => {
+  test("an encryption block in an override file stops state push", async () => {
     const { run, write, contents } = createProject({ "main.tf": main });
     await run("apply -auto-approve -state=copy");
     write("override.tf", settings(`encryption {\n${encryption}\n}`));
     const before = contents();
-    expect((await run("state push copy")).stderr).toContain("Override files are not supported");
+    expect((await run("state push copy")).stderr).toContain("Unsupported state encryption");
     expect(contents()).toEqual(before);
   });
 

@@ -85,11 +85,11 @@ const ignoredEncryptionError = errorDiagnostic(
 /** Returns an error if the configuration may require encryption that Terraform would ignore. */
 function checkEncryption(configuration: Configuration): Diagnostic | undefined {
   if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryptionError;
-  // Conn3x does not parse override files, so a `.tofu` override could hide an `encryption` block. Return the error
-  // about that file here, because the `state` commands otherwise ignore configuration errors.
+  // A `.tofu` override file with errors could hide an `encryption` block. Return the error here, because the `state`
+  // commands otherwise ignore configuration errors.
   const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);
   return configuration.diagnostics.find(
-    ({ range }) => range !== undefined && isTofuOverride(range.file.name),
+    ({ severity, range }) => severity === "error" && range !== undefined && isTofuOverride(range.file.name),
   );
 }
 

@@ -24,9 +24,11 @@ export function checkStateRestrictions(
         range: block.header,
       });
   }
-  // Refuse to use the state if an override file such as `override.tf` exists. Conn3x does not parse these files, so it
-  // could miss an encryption or backend setting.
-  return configuration.diagnostics.find(({ range }) => range !== undefined && isOverride(range.file.name));
+  // Refuse to use the state if an override file such as `override.tf` has errors, because they could hide an encryption
+  // or backend setting.
+  return configuration.diagnostics.find(
+    ({ severity, range }) => severity === "error" && range !== undefined && isOverride(range.file.name),
+  );
 }
 
 /** Tests whether a `terraform` block contains a block that the embedded engine does not support. */
