@@ -3,12 +3,12 @@
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { embeddedEngine, selectEngine } from "../engine/index.ts";
+import { type Engine, embeddedEngine, selectEngine } from "../engine/index.ts";
 import { delayOptimization, keepHeapSmall } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
 import { type ParsedCommandLine, parseCommandLine } from "./command-line/command-line.ts";
-import type { ParsedOptions } from "./command-line/option.ts";
+import type { OptionSpec, ParsedOptions } from "./command-line/option.ts";
 import type { EngineOption, GlobalOption } from "./command-line/shared-options.ts";
 import { checkEnvironmentArguments } from "./command-line/tf-cli-args-check.ts";
 import { commandSet } from "./commands.ts";
@@ -56,9 +56,7 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     terminal.report([errorDiagnostic("directory-not-found", "Failed to change directory", detail)]);
     return 1;
   }
-  const engineOption = options.declaring<EngineOption>("engine");
-  const engine =
-    engineOption === undefined ? embeddedEngine : selectEngine(engineOption.value("engine"), process.env);
+  const engine = selectCommandEngine(command.name, options);
   const refused =
     limitPrograms(command, options, engine) ??
     confineCommand(command, options, args) ??
@@ -78,6 +76,14 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
   }
   const run = await command.load();
   return run(context);
+}
+
+/** Returns the engine for a command. `lint` needs one only for `-plan`, which reads the plans of external engines. */
+function selectCommandEngine(command: string, options: ParsedOptions<OptionSpec>): Engine {
+  const engineOption = options.declaring<EngineOption>("engine");
+  const isLint = command === "lint";
+  if (engineOption === undefined || (isLint && options.value("plan") === undefined)) return embeddedEngine;
+  return selectEngine(engineOption.value("engine"), process.env, isLint ? "tofu" : undefined);
 }
 
 function tryChangeDirectory(directory: string): boolean {

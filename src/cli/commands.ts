@@ -64,10 +64,21 @@ const configurationCommands: readonly CommandDefinition[] = [
     name: "lint",
     summary: "Check the configuration for security and reliability problems",
     description:
-      "This command runs the built-in analyzers and any analyzers that the configuration declares. It does not read the state or connect to hosts, so it skips rules that need a plan. The exit code is 1 if any finding is an error.",
+      "This command runs the built-in analyzers and any analyzers that the configuration declares. It does not read the state or connect to hosts, so it skips rules that need a plan. With -plan, it checks a plan from OpenTofu or Terraform with all rules, and does not apply it. The exit code is 1 if any finding is an error.",
     options: [
       ...variableOptions,
       ...analyzerOptions,
+      {
+        kind: "value",
+        name: "plan",
+        value: "FILE",
+        description:
+          "Check this plan from OpenTofu or Terraform: a plan file, or the output of show -json for it",
+      },
+      {
+        ...engine(""),
+        description: "Engine that reads the plan file for -plan (default: CONN3X_ENGINE, or tofu)",
+      },
       {
         kind: "value",
         name: "format",

@@ -137,6 +137,7 @@ function listNamedPaths(
     ...["var-file", "backend-config"].flatMap((name) => declared(name)?.list(name) ?? []),
     ...(declared("analyzer") ? getSelectedAnalyzers(options).names : []),
     command === "plan" ? value("diff") : undefined,
+    value("plan"),
     command === "show" ? args[0] : undefined,
     dataDirectory && join(dataDirectory, "environment"),
   ];

@@ -33,7 +33,8 @@ export function limitPrograms(
   const { startsPrograms } = engine.capabilities;
   const flag = getNoExecFlag(options);
   const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
-  if (isRefused && startsPrograms)
+  // `lint -plan` starts the engine only for a binary plan file, and reports the conflict itself in that case.
+  if (isRefused && startsPrograms && name !== "lint")
     return errorDiagnostic(
       "conflicting-options",
       "Conflicting options",

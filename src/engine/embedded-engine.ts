@@ -5,7 +5,7 @@
 import { resolve } from "node:path";
 import type { Configuration } from "../compiler/index.ts";
 import { createProvider, providerSchema } from "../core/index.ts";
-import { type Diagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../host/ssh/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import { openConsole } from "./console.ts";
@@ -78,6 +78,16 @@ export const embeddedEngine: Engine = {
       startRun: (request) => startRequestedRun(request, plan),
     };
   },
+
+  inspectPlan: async ({ path }) => ({
+    problems: [
+      errorDiagnostic(
+        "plan-requires-engine",
+        "Plan file requires its engine",
+        `The embedded engine cannot read ${path}. Select the engine that created the plan with -engine=tofu or -engine=terraform.`,
+      ),
+    ],
+  }),
 
   async detectDrift({ project, connections, selection }) {
     const reachable = await skipUnreachableHosts(project, selection, connections);

@@ -51,6 +51,11 @@ export interface Engine {
   startRun(request: RunRequest): Promise<RunAwaitingApply>;
   /** Opens a plan that {@link RunAwaitingApply.save} wrote. */
   openPlanFile(path: string): Promise<PlanFile | { readonly problem: Diagnostic }>;
+  /**
+   * Reads a plan of OpenTofu or Terraform, either from a plan file or from the output of `show -json`. It does not
+   * change the state or contact a host.
+   */
+  inspectPlan(request: PlanInspectionRequest): Promise<PlanInspectionResult>;
   /** Detects drift by comparing the hosts with the last applied values. It does not lock or modify the state. */
   detectDrift(request: DriftRequest): Promise<DriftResult>;
   /** Imports one existing object into the state, without a plan. */
@@ -162,6 +167,19 @@ export interface ValidateRequest {
   };
   readonly connect: HostConnectionOpener;
 }
+
+export interface PlanInspectionRequest {
+  /** The path of the plan file. */
+  readonly path: string;
+  /** The configuration from which the plan was created. */
+  readonly project: Pick<Project, "configuration" | "variables">;
+  readonly connect: HostConnectionOpener;
+}
+
+export type PlanInspectionResult =
+  | { readonly plan: Plan; readonly problems?: undefined }
+  /** `problems` is empty if the user interrupted the engine. */
+  | { readonly plan?: undefined; readonly problems: readonly Diagnostic[] };
 
 export interface DriftRequest {
   readonly project: Project;

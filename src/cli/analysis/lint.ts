@@ -49,7 +49,7 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
     warningDiagnostic(
       "analysis-skipped",
       `${subject} was not analyzed`,
-      'The embedded engine does not support this block, so lint cannot check it. Run "conn3x plan -engine=tofu" with the same -analyzer option.',
+      'The embedded engine does not support this block, so lint cannot check it. Run "conn3x plan -engine=tofu" with the same -analyzer option, or check a saved plan with -plan.',
       { range },
     );
   // Child modules are added to this set during the loop below, so nested modules are visited as well.
@@ -70,5 +70,5 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
 }
 
 /** Creates the result for an invalid configuration. Warnings are omitted, because `conn3x validate` reports them. */
-const failWithErrors = (diagnostics: readonly Diagnostic[]): PlanAnalysisResult =>
+export const failWithErrors = (diagnostics: readonly Diagnostic[]): PlanAnalysisResult =>
   createFailedAnalysis(diagnostics.filter(({ severity }) => severity === "error"));

@@ -41,7 +41,9 @@ export function checkEnvironmentArguments(
   engine: Engine,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
-  const usesEngine = commandOptions.declaring<EngineOption>("engine") !== undefined;
+  // `lint` only reads a finished plan, so no option can change what it does.
+  const usesEngine =
+    command.name !== "lint" && commandOptions.declaring<EngineOption>("engine") !== undefined;
   if (!usesEngine || engine.capabilities.readsEnvironmentArguments) return undefined;
   for (const variable of ["TF_CLI_ARGS", `TF_CLI_ARGS_${command.name.replace(/[ -]/g, "_")}`]) {
     const options = [...(environment[variable] ?? "").matchAll(/(?:^|\s)["']?--?([a-z][a-z-]*)/g)];

@@ -5,16 +5,24 @@ import { countFindings } from "../../analyzers/report/findings-json.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatFindings, writeFindings } from "../analysis/findings-file.ts";
 import { lint } from "../analysis/lint.ts";
+import { lintPlan } from "../analysis/lint-plan.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
-type LintOption = AnalyzerOption | SingleValueOptionSpec<"format"> | BooleanOptionSpec<"json" | "strict">;
+type LintOption =
+  | AnalyzerOption
+  | SingleValueOptionSpec<"format" | "plan">
+  | BooleanOptionSpec<"json" | "strict">;
 
-export async function runLint({ terminal, options }: CommandContext<LintOption>): Promise<ExitCode> {
+export async function runLint(context: CommandContext<LintOption>): Promise<ExitCode> {
+  const { terminal, options } = context;
   const source = await readConfiguration(options);
-  const analysis = await lint(source, getSelectedAnalyzers(options));
+  const [plan, selection] = [options.value("plan"), getSelectedAnalyzers(options)];
+  const analysis = await (plan === undefined
+    ? lint(source, selection)
+    : lintPlan(plan, source, selection, context));
   const diagnostics = analysisDiagnostics(analysis);
   const format = options.value("format") ?? (options.flag("json") ? "json" : "text");
   if (format === "json" || format === "sarif")

@@ -102,7 +102,7 @@ const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
     "analyzers-require-embedded-engine",
     "OpenTofu does not run analyzers",
-    `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use "conn3x plan -engine=tofu".`,
+    `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use "conn3x plan -engine=tofu", or check a saved plan with "conn3x lint -plan=FILE".`,
     { range },
   );
 

@@ -74,6 +74,17 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       },
     }),
 
+    async inspectPlan({ path, project, connect }) {
+      const { inspectPlan } = await import("./plan/inspect-plan.ts");
+      return delegate(connect, (connections) =>
+        inspectPlan(
+          buildSessionOptions(program, { ...project, statePath: undefined }, connections),
+          project,
+          path,
+        ),
+      );
+    },
+
     async detectDrift({ project, connections, selection }) {
       const names = await skipUnreachableHosts(project, selection, connections);
       const { detectDriftWithEngine } = await import("./state/external-drift.ts");

@@ -81,13 +81,17 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult
       ),
     };
   }
-  if (file.length > 1 && file.readUInt16BE(0) === gzipMagic) return { problem: embeddedPlanError(path) };
+  if (isEmbeddedPlan(file)) return { problem: embeddedPlanError(path) };
   if (!isZip(file)) return { facts: undefined };
   return { facts: parseMetadata(readZipEntry(file, entryName)) };
 }
 
 /** The gzip magic number, which identifies a plan file from the embedded engine. */
 const gzipMagic = 0x1f8b;
+
+/** Checks whether the embedded engine wrote a plan file. */
+export const isEmbeddedPlan = (file: Buffer): boolean =>
+  file.length > 1 && file.readUInt16BE(0) === gzipMagic;
 
 function parseMetadata(entry: Buffer | undefined): SavedPlanMetadata | undefined {
   if (entry === undefined) return undefined;

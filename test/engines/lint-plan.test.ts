@@ -1,0 +1,92 @@
+/** Checks `conn3x lint -plan` with plans that plain OpenTofu and Terraform create. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { builtProgram } from "../support/program.ts";
+import { type Engine, findEngines, withTitles } from "./engine.ts";
+import { providerWorkspaces } from "./provider-workspaces.ts";
+
+const open = providerWorkspaces();
+
+const configuration = `variable "mode" { type = string }
+variable "token" {
+  default   = "s3cr3t-t0ken"
+  sensitive = true
+}
+circuit "web" {
+  hosts = { here = "localhost" }
+  ssh { transport = "local" }
+  step "open" {
+    file {
+      path    = "\${abspath(path.root)}/open.txt"
+      content = var.token
+      mode    = var.mode
+    }
+  }
+  step "allowed" {
+    allow_findings = { "security/world-writable" = "A shared scratch file." }
+    file {
+      path    = "\${abspath(path.root)}/allowed.txt"
+      content = "shared"
+      mode    = "0666"
+    }
+  }
+}
+`;
+
+/** Saves a plan as `tfplan` and `plan.json`. The mode is known only from the plan, so plain `lint` cannot check it. */
+async function createPlan(engine: Engine, mode: string, files: Readonly<Record<string, string>> = {}) {
+  const workspace = open(engine, { "main.circuit.hcl": configuration, ...files });
+  const conn3x = (...args: readonly string[]) => builtProgram.run(args, { cwd: workspace.directory });
+  await conn3x("compile");
+  await workspace.run(["plan", "-out=tfplan", `-var=mode=${mode}`]);
+  workspace.write("plan.json", (await workspace.run(["show", "-json", "tfplan"])).stdout);
+  return { ...workspace, conn3x };
+}
+
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
+  const usual = { tags: engine.name === "tofu" ? [] : ["exhaustive"] };
+  const rare = { tags: ["exhaustive"] };
+
+  test("reports the same findings for a plan file and for its JSON form", usual, async () => {
+    const { conn3x, directory } = await createPlan(engine, "0777");
+    const json = await conn3x("lint", "-plan=plan.json", "-no-exec");
+    expect(json.status).toBe(1);
+    expect(json.stderr).toContain("[security/world-writable]");
+    expect(json.stderr).toContain('on main.circuit.hcl line 13, in circuit "web", step "open"');
+    expect(json.stdout).toContain("1 error, 0 warnings; 1 allowed.");
+    expect(await conn3x("lint", "-plan=tfplan", `-engine=${engine.program}`)).toEqual(json);
+    expect(["open.txt", "terraform.tfstate"].filter((name) => existsSync(join(directory, name)))).toEqual([]);
+  });
+
+  test("runs custom rules with masked secrets, and applies -strict to their warnings", rare, async () => {
+    const { conn3x } = await createPlan(engine, "0600", {
+      "policy.mjs": `export default { rules: [{ id: "echo", description: "Echo", severity: "warning", needsPlan: true,
+        *analyzeResource({ change }) { yield { message: change.actions + " " + JSON.stringify(change.after.content) }; } }] };`,
+    });
+    const options = ["lint", "-plan=plan.json", "-analyzer=./policy.mjs", "-allow-analyzer-overrides"];
+    const { status, stdout } = await conn3x(...options, "-format=sarif");
+    expect([status, stdout]).toEqual([0, expect.stringContaining('create \\"shared\\"')]);
+    expect(stdout).not.toContain("s3cr3t");
+    expect((await conn3x(...options, "-strict")).status).toBe(1);
+  });
+
+  test("rejects the files that it cannot check", rare, async () => {
+    const failing =
+      'output "a" {\nvalue = 1\nprecondition {\ncondition = var.mode == ""\nerror_message = "No."\n}\n}\n';
+    const { conn3x, run, write } = await createPlan(engine, "0600", { "main.tf": failing });
+    write("state.json", (await run(["show", "-json"])).stdout);
+    write("log.json", (await run(["plan", "-json", "-var=mode=0600"])).stdout);
+    for (const [name, summary] of [
+      ["plan.json", "Cannot check a failed plan"],
+      ["state.json", "Invalid JSON plan"],
+      ["log.json", "Invalid JSON plan"],
+      ["tfplan", "Plan file requires its engine"],
+      ["missing", "Failed to read plan file"],
+    ])
+      expect(await conn3x("lint", `-plan=${name}`, "-no-exec"), name).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining(summary!),
+      });
+  });
+});
