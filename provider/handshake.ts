@@ -63,16 +63,20 @@ export const providerAddress = "registry.opentofu.org/conn3x/conn3x";
  * Builds the `TF_REATTACH_PROVIDERS` value that makes OpenTofu connect to an already running provider, without TLS.
  *
  * @param pid the provider's process ID, which OpenTofu monitors to detect that the provider has exited
+ * @param addresses the source addresses for which OpenTofu uses the provider
  */
-export function reattachVariable(socketPath: string, pid = process.pid): string {
-  return JSON.stringify({
-    [providerAddress]: {
-      Protocol: "grpc",
-      ProtocolVersion: protocolVersion,
-      Pid: pid,
-      // This flag prevents OpenTofu from terminating the provider process.
-      Test: true,
-      Addr: { Network: "unix", String: socketPath },
-    },
-  });
+export function reattachVariable(
+  socketPath: string,
+  pid = process.pid,
+  addresses: readonly string[] = [providerAddress],
+): string {
+  const connection = {
+    Protocol: "grpc",
+    ProtocolVersion: protocolVersion,
+    Pid: pid,
+    // This flag prevents OpenTofu from terminating the provider process.
+    Test: true,
+    Addr: { Network: "unix", String: socketPath },
+  };
+  return JSON.stringify(Object.fromEntries(addresses.map((address) => [address, connection])));
 }

@@ -24,12 +24,19 @@ export type {
   VariableBlock,
 } from "./model.ts";
 export { loadConfiguration } from "./source/load-configuration.ts";
+export { collectConfigurations } from "./source/collect-configurations.ts";
+export {
+  findDeclaredProviderSource,
+  getProviderName,
+  providerSource,
+  qualifyProviderSource,
+} from "./source/provider-requirement.ts";
 export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
 
 // Output for OpenTofu and Terraform, as HCL or JSON files.
-export { emitHcl, providerSource } from "./emit/hcl.ts";
+export { emitHcl } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
-export { collectConfigurations, type GeneratedFilesInDirectory, emitTree } from "./emit/module-tree-files.ts";
+export { type GeneratedFilesInDirectory, emitTree } from "./emit/module-tree-files.ts";
 export { readHeader, relocateHeaderSource } from "./outputs/generated-file-header.ts";
 export { removeOrphanedOutputs } from "./outputs/orphaned-files.ts";
 export {

@@ -1,6 +1,6 @@
 /** @module Implements `conn3x import`, which adds one existing object to the state without creating a plan. */
 
-import type { Configuration } from "../compiler/index.ts";
+import { type Configuration, findDeclaredProviderSource } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../values/address.ts";
@@ -54,7 +54,8 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (!problems.failed && target !== undefined) checkConfigured(target, loaded, problems);
   if (problems.failed || target === undefined) return problems.all;
-  return editState({ path: statePath, operation: "import", lockTimeout }, async (store) => {
+  const providerSource = findDeclaredProviderSource(configuration);
+  return editState({ path: statePath, operation: "import", lockTimeout, providerSource }, async (store) => {
     const { resource, key } = target;
     if (store.state.get(resource, key) !== undefined)
       problems.report(addressInUseError(instanceAddress(resource, key)));

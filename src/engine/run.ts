@@ -1,4 +1,5 @@
 /** @module Creates and applies plans in the embedded engine. */
+import { findDeclaredProviderSource } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
@@ -112,7 +113,11 @@ async function planUnderLock(
   problems: DiagnosticCollector,
 ): Promise<RunAwaitingApply> {
   const { saved, mode } = options;
-  const { store, problem, warnings = [] } = await openStore(backend);
+  const {
+    store,
+    problem,
+    warnings = [],
+  } = await openStore(backend, findDeclaredProviderSource(options.configuration));
   problems.reportAll(problem === undefined ? warnings : [problem]);
   if (store !== undefined) checkForForeignResources(store.file, problems);
   if (store !== undefined && saved !== undefined)

@@ -1,8 +1,8 @@
 /** @module Compiles each fixture circuit into a module, so that an engine can process all of them in one run. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { providerSource } from "../../src/compiler/emit/hcl.ts";
 import type { Configuration } from "../../src/compiler/model.ts";
+import { providerSource } from "../../src/compiler/source/provider-requirement.ts";
 import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { kinds } from "../../src/resources/index.ts";

@@ -2,6 +2,7 @@
  * @module Compiles the circuits of a directory, as `conn3x compile` does.
  */
 import { emitHcl } from "../../src/compiler/emit/hcl.ts";
+import { emitTree } from "../../src/compiler/emit/module-tree-files.ts";
 import { writeOutputs } from "../../src/compiler/outputs/write-generated-files.ts";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
@@ -13,7 +14,7 @@ import { kinds } from "../../src/resources/index.ts";
  */
 export async function compileDirectory(directory: string): Promise<void> {
   const configuration = await loadConfiguration(directory, { kinds });
-  const { diagnostics } = await writeOutputs(directory, emitHcl(configuration));
+  const { diagnostics } = await writeOutputs(directory, emitTree(configuration, emitHcl)[0]!.outputs);
   const all = [...configuration.diagnostics, ...diagnostics];
   if (hasErrors(all)) throw new Error(JSON.stringify(all.map(({ summary, detail }) => [summary, detail])));
 }

@@ -2,7 +2,7 @@
  * Checks that `validate -json` has the same fields as a real engine's output, and reports errors at the same locations.
  */
 import { describe, expect, it } from "vitest";
-import { providerSource } from "../../src/compiler/emit/hcl.ts";
+import { providerSource } from "../../src/compiler/source/provider-requirement.ts";
 import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { type ValidateJson, validateJson } from "../../src/diagnostics/json.ts";

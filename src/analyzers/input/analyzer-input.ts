@@ -1,7 +1,7 @@
 /** @module Builds the input for analyzers, which is the plan in `show -json` format with secrets masked. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Configuration } from "../../compiler/index.ts";
+import { type Configuration, getProviderName } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -70,7 +70,7 @@ export class AnalyzerInputBuilder {
    */
   readonly evaluate: RootModuleEvaluator;
   readonly #configuration: Configuration;
-  readonly #context: { readonly urnOf: UrnResolver; readonly declarations: ConfigurationDeclarations };
+  readonly #context: Parameters<typeof changeJson>[1];
   readonly #redactor = new SecretRedactor();
   /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
@@ -90,7 +90,10 @@ export class AnalyzerInputBuilder {
       return result;
     };
     this.#configuration = configuration;
-    this.#context = { urnOf, declarations: collectDeclarations(configuration) };
+    this.#context = {
+      naming: { urnOf, providerName: getProviderName(configuration) },
+      declarations: collectDeclarations(configuration),
+    };
     // Record the secrets in the SSH connection settings so that they are masked. Resources do not store them, but they
     // could still appear in the plan's variables.
     const logins = configuration.providerSettings.find(({ name }) => name === "circuit_logins");
@@ -142,7 +145,7 @@ export class AnalyzerInputBuilder {
     const masked = (changes: readonly PlannedChange[] = []) =>
       changes.map((one) => this.#redactor.redactChange(one));
     const shown = { ...plan, ...named, changes: masked(plan.changes), leftOut: masked(plan.leftOut) };
-    const document = JSON.parse(planJson(shown, this.#configuration, this.#context.urnOf));
+    const document = JSON.parse(planJson(shown, this.#configuration, this.#context.naming.urnOf));
     return {
       ...document,
       configuration: maskConstants(document.configuration, this.#redactor.secrets),

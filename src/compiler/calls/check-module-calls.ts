@@ -11,9 +11,9 @@ import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { readLiteralString } from "../declare/literal-arguments.ts";
-import { collectConfigurations } from "../emit/module-tree-files.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import type { Circuit, Configuration, ModuleCall } from "../model.ts";
+import { collectConfigurations } from "../source/collect-configurations.ts";
 
 /**
  * The meta-arguments that a `module` block accepts inside a circuit, in addition to those of an ordinary module call.

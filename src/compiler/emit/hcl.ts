@@ -6,12 +6,14 @@ import type { Comment } from "../../lang/hcl/parse/parse.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { buildProviderBlock } from "../lower/provider-settings.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { rewriteConcealedReferences, rewriteConcealedReferencesInText } from "./concealed-references.ts";
-import { getOverrideSource } from "./override-file.ts";
+import type { EmitOptions } from "./emit-options.ts";
+import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
 import { attachComments } from "./source-comments.ts";
 
@@ -22,37 +24,40 @@ import { attachComments } from "./source-comments.ts";
  * @param configuration a configuration without errors
  * @returns the file contents, keyed by file name
  */
-export function emitHcl(configuration: Configuration): ReadonlyMap<string, string> {
+export function emitHcl(
+  configuration: Configuration,
+  options: EmitOptions = {},
+): ReadonlyMap<string, string> {
   const outputs = new Map<string, string>();
   for (const source of listCircuitFiles(configuration)) {
-    outputs.set(getOutputName(source, "hcl"), emitFile(source, configuration));
+    outputs.set(getOutputName(source, "hcl"), emitFile(source, configuration, options));
   }
   const source = getOverrideSource(configuration);
-  if (source !== undefined) outputs.set(overrideFileName, withHeader(source, emitOverride(configuration)));
+  if (source !== undefined)
+    outputs.set(overrideFileName, withHeader(source, emitOverride(configuration, options)));
   return outputs;
 }
 
-/**
- * The provider's source address. It includes the registry host so that OpenTofu and Terraform record the same provider
- * in the state.
- */
-export const providerSource = "registry.opentofu.org/conn3x/conn3x";
-
-const requiredProvidersBlock = `terraform {
-  required_providers {
-    conn3x = {
-      source = "${providerSource}"
-    }
+function emitOverride(configuration: Configuration, options: EmitOptions): string {
+  const { providerSettings } = configuration;
+  const requirement = buildProviderRequirement(configuration, options);
+  const blocks: string[] = [];
+  if (requirement !== undefined) {
+    const settings = [...requirement].map(([name, value]) => buildAt(value).attribute(name, value));
+    const entry = printBody(buildAt(settings[0]!).body(settings));
+    blocks.push(`terraform {\nrequired_providers {\nconn3x = {\n${entry}}\n}\n}\n`);
   }
-}
-`;
-
-function emitOverride({ providerSettings }: Configuration): string {
-  if (providerSettings.length === 0) return requiredProvidersBlock;
-  return `${requiredProvidersBlock}\n${formatText(printBody(wrapInBody(buildProviderBlock(...providerSettings))))}`;
+  if (providerSettings.length > 0) {
+    blocks.push(printBody(wrapInBody(buildProviderBlock(...providerSettings))));
+  }
+  return formatText(blocks.join("\n"));
 }
 
-function emitFile(source: ParsedFile, configuration: Configuration): string {
+function emitFile(
+  source: ParsedFile,
+  configuration: Configuration,
+  { sourceDirectory }: EmitOptions,
+): string {
   const name = basename(source.file.name);
   const text = isJsonSource(name)
     ? printJsonSource(source, configuration)

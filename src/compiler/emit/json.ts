@@ -1,13 +1,14 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in JSON syntax. */
 import { basename } from "node:path";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
-import { providerSource } from "./hcl.ts";
+import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
-import { expressionToJson } from "./json-expression.ts";
-import { getOverrideSource } from "./override-file.ts";
+import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
+import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
 
 /**
  * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`. If needed, also generates `conn3x_override.tf.json`,
@@ -16,14 +17,18 @@ import { getOverrideSource } from "./override-file.ts";
  * @param configuration a configuration without errors
  * @returns the file contents, keyed by file name
  */
-export function emitJson(configuration: Configuration): ReadonlyMap<string, string> {
+export function emitJson(
+  configuration: Configuration,
+  options: EmitOptions = {},
+): ReadonlyMap<string, string> {
   const outputs = new Map<string, string>();
   for (const source of listCircuitFiles(configuration)) {
-    outputs.set(getOutputName(source, "json"), emitFile(source, configuration));
+    outputs.set(getOutputName(source, "json"), emitFile(source, configuration, options));
   }
   const source = getOverrideSource(configuration);
   if (source !== undefined) {
-    const terraform = { required_providers: { conn3x: { source: providerSource } } };
+    const requirement = buildProviderRequirement(configuration, options);
+    const terraform = requirement && { required_providers: { conn3x: requirementToJson(requirement) } };
     const settings = configuration.providerSettings.map(({ name, expression }) => [
       name,
       expressionToJson(expression),
@@ -34,7 +39,19 @@ export function emitJson(configuration: Configuration): ReadonlyMap<string, stri
   return outputs;
 }
 
-function emitFile(source: ParsedFile, configuration: Configuration): string {
+const requirementToJson = (settings: ReadonlyMap<string, Expression>) =>
+  Object.fromEntries(
+    [...settings].map(([name, value]) => [
+      name,
+      name === "configuration_aliases" ? referenceToJson(value) : staticValueToJson(value),
+    ]),
+  );
+
+function emitFile(
+  source: ParsedFile,
+  configuration: Configuration,
+  { sourceDirectory }: EmitOptions,
+): string {
   const tree = new BlockTree();
   for (const item of source.body.items) {
     if (item.kind !== "block") continue;

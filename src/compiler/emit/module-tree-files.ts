@@ -2,8 +2,11 @@
  * @module Generates the files for a configuration and all of its local modules. Each directory receives its own
  * generated files.
  */
-import { relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Configuration } from "../model.ts";
+import { collectConfigurations } from "../source/collect-configurations.ts";
+import { findDeclaredProviderSource } from "../source/provider-requirement.ts";
+import type { EmitOptions } from "./emit-options.ts";
 
 export interface GeneratedFilesInDirectory {
   /**
@@ -22,24 +25,19 @@ export interface GeneratedFilesInDirectory {
  *
  * @param configuration a configuration without errors
  * @param emit generates the files for one directory
+ * @param outputRoot the directory that receives the files of the root module, if it is not the configuration directory
  */
-export const emitTree = (
+export function emitTree(
   configuration: Configuration,
-  emit: (configuration: Configuration) => ReadonlyMap<string, string>,
-): readonly GeneratedFilesInDirectory[] =>
-  collectConfigurations(configuration).map((one) => ({
-    directory: relative(configuration.directory, one.directory),
-    outputs: emit(one),
-  }));
-
-/** Returns the given configuration followed by the configurations of all its local modules, without duplicates. */
-export function collectConfigurations(configuration: Configuration): readonly Configuration[] {
-  const found = new Set<Configuration>();
-  const visit = (one: Configuration): void => {
-    if (found.has(one)) return;
-    found.add(one);
-    for (const { configuration: called } of one.modules.values()) if (called !== undefined) visit(called);
-  };
-  visit(configuration);
-  return [...found];
+  emit: (configuration: Configuration, options: EmitOptions) => ReadonlyMap<string, string>,
+  outputRoot = configuration.directory,
+): readonly GeneratedFilesInDirectory[] {
+  const providerSource = findDeclaredProviderSource(configuration);
+  return collectConfigurations(configuration).map((one) => {
+    const directory = relative(configuration.directory, one.directory);
+    // The sources of a ready-made module are part of the Conn3x installation, which OpenTofu cannot locate.
+    const hasSources = one.files.every(({ name }) => relative(one.directory, dirname(name)) === "");
+    const sourceDirectory = hasSources ? relative(join(outputRoot, directory), one.directory) : undefined;
+    return { directory, outputs: emit(one, { providerSource, sourceDirectory }) };
+  });
 }

@@ -27,6 +27,7 @@ import {
   toCompiledSource,
 } from "./module-source.ts";
 import { parseSources } from "./parse-sources.ts";
+import { checkProviderRequirements } from "./provider-requirement.ts";
 
 export interface ConfigurationLoadOptions {
   readonly kinds: KindRegistry;
@@ -40,10 +41,14 @@ export interface ConfigurationLoadOptions {
  *
  * @param directory the directory as the user specified it. File names in diagnostics start with this path.
  */
-export const loadConfiguration = (
+export async function loadConfiguration(
   directory: string,
   options: ConfigurationLoadOptions,
-): Promise<Configuration> => loadDirectory(directory, [], { ...options, modules: new Map() });
+): Promise<Configuration> {
+  const root = await loadDirectory(directory, [], { ...options, modules: new Map() });
+  const problems = root.gaps === undefined ? checkProviderRequirements(root) : [];
+  return problems.length === 0 ? root : { ...root, diagnostics: [...root.diagnostics, ...problems] };
+}
 
 interface ConfigurationLoadContext extends ConfigurationLoadOptions {
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */

@@ -5,8 +5,8 @@
  */
 import {
   type Configuration,
+  getProviderName,
   type ModuleCall,
-  providerSource,
   type Resource,
   type VariableBlock,
 } from "../../compiler/index.ts";
@@ -35,19 +35,24 @@ export function configurationJson(configuration: Configuration): string {
 /**
  * Formats the provider configurations as JSON. The default configuration is included even without a `provider` block.
  */
-function providerConfigsJson({ providers: blocks }: Configuration): Record<string, string> {
-  const written = blocks.map((block) => [getAlias(block), block] as const);
+function providerConfigsJson(configuration: Configuration): Record<string, string> {
+  const source = getProviderName(configuration);
+  const written = configuration.providers.map((block) => [getAlias(block), block] as const);
   const all = written.some(([alias]) => alias === undefined)
     ? written
     : [[undefined, undefined] as const, ...written];
-  return Object.fromEntries(all.map(([alias, block]) => providerJson(alias, block)));
+  return Object.fromEntries(all.map(([alias, block]) => providerJson(source, alias, block)));
 }
 
-function providerJson(alias: string | undefined, block: Block | undefined): readonly [string, string] {
+function providerJson(
+  source: string,
+  alias: string | undefined,
+  block: Block | undefined,
+): readonly [string, string] {
   const expressions = block === undefined ? "{}" : bodyJson(block.body, providerSchema.provider);
   const json = objectJson({
     name: plainJson(providerName),
-    full_name: plainJson(providerSource),
+    full_name: plainJson(source),
     alias: alias === undefined ? undefined : plainJson(alias),
     expressions: expressions === "{}" ? undefined : expressions,
   });

@@ -3,6 +3,7 @@ import { parseAddress } from "../../values/address.ts";
 import { instanceFields, modulesJson, sortInstances } from "./modules-json.ts";
 
 const place = (address: string) => ({ address, ...parseAddress(address)! });
+const naming = { urnOf: () => undefined, providerName: "example.com/acme/conn3x" };
 
 test("nests instances under their modules", () => {
   const places = [
@@ -45,6 +46,8 @@ test("sorts instances in the same order as OpenTofu", () => {
 });
 
 test("omits module_address for the root module", () => {
-  expect(instanceFields(place('conn3x_file.a["module.x"]')).module_address).toBe(undefined);
-  expect(instanceFields(place('module.m[0].conn3x_file.a["k"]')).module_address).toBe('"module.m[0]"');
+  expect(instanceFields(place('conn3x_file.a["module.x"]'), naming).module_address).toBe(undefined);
+  expect(instanceFields(place('module.m[0].conn3x_file.a["k"]'), naming).module_address).toBe(
+    '"module.m[0]"',
+  );
 });

@@ -2,7 +2,6 @@
  * @module Formats instance addresses and the module tree for OpenTofu's JSON format.
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
-import { providerSource } from "../../compiler/index.ts";
 import {
   formatModulePath,
   type InstanceAddress,
@@ -23,8 +22,18 @@ export interface InstanceAddressFields {
   readonly key: string | number | undefined;
 }
 
+/** The names that JSON documents report for an instance in addition to its address. */
+export interface InstanceNaming {
+  readonly urnOf: UrnResolver;
+  /** The provider's source address, including the registry host. */
+  readonly providerName: string;
+}
+
 /** Returns the JSON fields that identify an instance in a resource change or a resource object. */
-export const instanceFields = ({ address, type, name, key }: InstanceAddressFields) => {
+export const instanceFields = (
+  { address, type, name, key }: InstanceAddressFields,
+  { providerName }: InstanceNaming,
+) => {
   const module = formatModulePath({ modules: getModulePath(address) });
   return {
     address: plainJson(address),
@@ -33,7 +42,7 @@ export const instanceFields = ({ address, type, name, key }: InstanceAddressFiel
     type: plainJson(type),
     name: plainJson(name),
     index: key === undefined ? undefined : plainJson(key),
-    provider_name: plainJson(providerSource),
+    provider_name: plainJson(providerName),
   };
 };
 

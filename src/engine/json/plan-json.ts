@@ -5,7 +5,7 @@
  * come from Terraform.
  */
 
-import type { Configuration } from "../../compiler/index.ts";
+import { type Configuration, getProviderName } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -19,7 +19,7 @@ import { classifyEffect } from "./change-effect.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
 import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
-import { instanceFields, modulesJson, sortInstances, urnJson } from "./modules-json.ts";
+import { type InstanceNaming, instanceFields, modulesJson, sortInstances, urnJson } from "./modules-json.ts";
 import { outputChangesJson, plannedOutputsJson, priorOutputsJson } from "./plan-outputs-json.ts";
 import { findRelevantAttributes } from "./relevant-attributes.ts";
 import { type ConfigurationDeclarations, collectDeclarations } from "./resource-declarations.ts";
@@ -29,8 +29,9 @@ import { sensitiveMask, unknownMask } from "./value-mask.ts";
 
 /** Formats a plan as single-line JSON. As in OpenTofu, the result contains sensitive values in clear text. */
 export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnResolver): string {
+  const naming = { urnOf, providerName: getProviderName(configuration) };
   const changes = sortInstances(plan.changes);
-  const context = { urnOf, declarations: collectDeclarations(configuration) };
+  const context = { naming, declarations: collectDeclarations(configuration) };
   const listOf = (some: readonly PlannedChange[]) =>
     arrayJson(some.map((change) => changeJson(change, context)));
   // Omit drift from a destroy plan to match OpenTofu, which runs the refresh as a separate plan before a destroy.
@@ -45,14 +46,14 @@ export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnRes
       outputs: plannedOutputsJson(plan.outputs),
       root_module: modulesJson(
         plan.changes.filter(({ after }) => !isNull(after)),
-        (change) => valueJson(change, urnOf),
+        (change) => valueJson(change, naming),
       ),
     }),
     resource_drift:
-      drifted.length === 0 ? undefined : arrayJson(drifted.map((change) => driftJson(change, urnOf))),
+      drifted.length === 0 ? undefined : arrayJson(drifted.map((change) => driftJson(change, naming))),
     resource_changes: listOf(changes),
     output_changes: outputChangesJson(plan.outputs),
-    prior_state: priorStateJson(plan, urnOf),
+    prior_state: priorStateJson(plan, naming),
     configuration: configurationJson(configuration),
     relevant_attributes: relevant.length === 0 ? undefined : plainJson(relevant),
     checks: checks === undefined ? undefined : plainJson(checks),
@@ -78,17 +79,17 @@ const getSchema = ({ type }: PlannedChange) => providerSchema.resources.get(type
 const sensitiveMaskJson = (change: PlannedChange, value: Value): string =>
   plainJson(sensitiveMask(value, getSchema(change)));
 
-const valueJson = (change: PlannedChange, urnOf: UrnResolver): string =>
+const valueJson = (change: PlannedChange, naming: InstanceNaming): string =>
   objectJson({
-    ...instanceFields(change),
+    ...instanceFields(change, naming),
     schema_version: String(getSchema(change)?.version ?? 0),
     values: exactJson(change.after),
     sensitive_values: sensitiveMaskJson(change, change.after),
-    urn: urnJson(change.address, urnOf),
+    urn: urnJson(change.address, naming.urnOf),
   });
 
 /** Formats the `prior_state` field, which is the state after the refresh. */
-function priorStateJson(plan: Plan, urnOf: UrnResolver): string {
+function priorStateJson(plan: Plan, naming: InstanceNaming): string {
   const existing = [...plan.changes, ...(plan.leftOut ?? [])]
     .filter(({ before }) => !isNull(before))
     .map((change) => ({ ...change, address: change.movedFrom ?? change.address }));
@@ -98,7 +99,7 @@ function priorStateJson(plan: Plan, urnOf: UrnResolver): string {
     values: stateValuesJson({
       outputs: priorOutputsJson(plan.outputs),
       root_module: modulesJson(existing, (change) =>
-        storedInstanceJson(change, change.prior ?? unknownPrior, urnOf, {
+        storedInstanceJson(change, change.prior ?? unknownPrior, naming, {
           deposed: change.deposed,
           values: exactJson(change.before),
           sensitive_values: sensitiveMaskJson(change, change.before),
@@ -111,7 +112,7 @@ function priorStateJson(plan: Plan, urnOf: UrnResolver): string {
 const unknownPrior = { schemaVersion: 0, tainted: false, dependencies: [] } as const;
 
 interface ChangeJsonContext {
-  readonly urnOf: UrnResolver;
+  readonly naming: InstanceNaming;
   readonly declarations: ConfigurationDeclarations;
 }
 
@@ -122,14 +123,14 @@ interface ChangeJsonContext {
  */
 export function changeJson(
   change: PlannedChange,
-  { urnOf, declarations }: ChangeJsonContext,
+  { naming, declarations }: ChangeJsonContext,
   shown = change,
 ): string {
   const { decision, before, after, host, circuit, member, unread, movedFrom, importing } = shown;
   const reason = getActionReason(change);
   const paths = decision.action === "replace" ? decision.requiresReplace.map(pathData) : [];
   return objectJson({
-    ...instanceFields(change),
+    ...instanceFields(change, naming),
     previous_address: movedFrom === undefined ? undefined : plainJson(movedFrom),
     deposed: change.deposed === undefined ? undefined : plainJson(change.deposed),
     change: objectJson({
@@ -139,7 +140,7 @@ export function changeJson(
       importing: importing === undefined ? undefined : plainJson({ id: importing }),
     }),
     action_reason: reason === undefined ? undefined : plainJson(reason),
-    urn: urnJson(change.address, urnOf),
+    urn: urnJson(change.address, naming.urnOf),
     conn3x: objectJson({
       host: plainJson(host ?? null),
       circuit: plainJson(circuit ?? null),
@@ -198,18 +199,18 @@ const unknownMaskJson = (value: Value): string | undefined => {
 };
 
 /** Formats one element of `resource_drift`, which compares the stored object with the object on the host. */
-function driftJson(change: PlannedChange, urnOf: UrnResolver): string {
+function driftJson(change: PlannedChange, naming: InstanceNaming): string {
   const { stored, before, host } = change;
   const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
   const prior = stored ?? before;
   const found = gone ? nullValue(prior.type) : before;
   return objectJson({
-    ...instanceFields(change),
+    ...instanceFields(change, naming),
     change: objectJson({
       actions: plainJson([gone ? "delete" : "update"]),
       ...beforeAfterFields(change, prior, found),
     }),
-    urn: urnJson(change.address, urnOf),
+    urn: urnJson(change.address, naming.urnOf),
     conn3x: objectJson({
       host: plainJson(host ?? null),
       ...differenceFields({ ...change.decision, edits: [] }),

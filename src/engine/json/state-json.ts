@@ -3,6 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#state-representation
  */
 
+import { providerSource } from "../../compiler/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { readCheckResults } from "../state/check-results.ts";
@@ -11,7 +12,13 @@ import { type StateFile, type StateOutput, stateToolVersion } from "../state/sta
 import { decodeStoredInstance, listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
 import { exactJson, objectJson, plainJson } from "./exact-json.ts";
-import { type InstanceAddressFields, instanceFields, modulesJson, urnJson } from "./modules-json.ts";
+import {
+  type InstanceAddressFields,
+  type InstanceNaming,
+  instanceFields,
+  modulesJson,
+  urnJson,
+} from "./modules-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
 /**
@@ -19,21 +26,22 @@ import { sensitiveMask } from "./value-mask.ts";
  * state has never been written.
  */
 export function stateJson(file: StateFile, urnOf: UrnResolver): string {
+  const naming = { urnOf, providerName: file.providerSource ?? providerSource };
   const checks = checksData(readCheckResults(file.checkResults));
   return objectJson({
     format_version: plainJson("1.0"),
     terraform_version: plainJson(file.toolVersion === "" ? stateToolVersion : file.toolVersion),
-    values: file.lineage === "" ? undefined : valuesJson(file, urnOf),
+    values: file.lineage === "" ? undefined : valuesJson(file, naming),
     checks: checks === undefined ? undefined : plainJson(checks),
   });
 }
 
-const valuesJson = (file: StateFile, urnOf: UrnResolver): string =>
+const valuesJson = (file: StateFile, naming: InstanceNaming): string =>
   stateValuesJson({
     outputs: file.outputs.size === 0 ? undefined : compactOutputsJson(file.outputs),
     root_module: modulesJson(
       listStoredInstances(file).map((instance) => ({ ...instance, key: instance.stored.key })),
-      (instance) => resourceJson(instance, urnOf),
+      (instance) => resourceJson(instance, naming),
     ),
   });
 
@@ -43,14 +51,14 @@ export const stateValuesJson = (members: {
   readonly root_module: string;
 }): string => objectJson(members);
 
-function resourceJson(instance: StoredInstance & InstanceAddressFields, urnOf: UrnResolver): string {
+function resourceJson(instance: StoredInstance & InstanceAddressFields, naming: InstanceNaming): string {
   const { stored } = instance;
   const value = decodeStoredInstance(instance);
   const texts =
     "severity" in value
       ? { values: stored.attributes, sensitive_values: "{}" }
       : { values: exactJson(value), sensitive_values: plainJson(sensitiveMask(value)) };
-  return storedInstanceJson(instance, stored, urnOf, { deposed: stored.deposed, ...texts });
+  return storedInstanceJson(instance, stored, naming, { deposed: stored.deposed, ...texts });
 }
 
 /** Formats an instance in the state. The last argument holds its attributes and sensitive mask as JSON strings. */
@@ -61,20 +69,20 @@ export const storedInstanceJson = (
     readonly tainted: boolean;
     readonly dependencies: readonly string[];
   },
-  urnOf: UrnResolver,
+  naming: InstanceNaming,
   {
     deposed,
     ...texts
   }: { readonly values: string; readonly sensitive_values: string; readonly deposed?: string | undefined },
 ): string =>
   objectJson({
-    ...instanceFields(instanceName),
+    ...instanceFields(instanceName, naming),
     schema_version: plainJson(stored.schemaVersion),
     ...texts,
     depends_on: stored.dependencies.length === 0 ? undefined : plainJson(stored.dependencies),
     tainted: stored.tainted ? "true" : undefined,
     deposed_key: deposed === undefined ? undefined : plainJson(deposed),
-    urn: urnJson(instanceName.address, urnOf),
+    urn: urnJson(instanceName.address, naming.urnOf),
   });
 
 /**

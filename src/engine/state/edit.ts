@@ -14,6 +14,8 @@ export interface StateEditOptions {
   readonly operation: string;
   /** How long to wait if another process holds the lock, in milliseconds. */
   readonly lockTimeout: number;
+  /** The provider's source address to record. By default, the state keeps its current address. */
+  readonly providerSource?: string | undefined;
 }
 
 /**
@@ -25,7 +27,7 @@ export function editState(
   edit: (store: StateStore) => readonly Diagnostic[] | Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
   return withStateLock(options, async (backend) => {
-    const { store, problem, warnings } = await openStore(backend);
+    const { store, problem, warnings } = await openStore(backend, options.providerSource);
     if (store === undefined) return [problem];
     const reported = await edit(store);
     return [...warnings, ...reported, ...(await store.close())];

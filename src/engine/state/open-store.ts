@@ -1,4 +1,5 @@
 /** @module Opens a state for reading and writing. */
+import { qualifyProviderSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { truncate } from "../../platform/files/write.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
@@ -28,11 +29,16 @@ export type OpenStateStoreResult =
 
 /**
  * Reads the state and recovers any changes from the journal of an interrupted run. The caller must hold the state lock.
+ *
+ * @param declaredSource the provider's source address in the configuration, if it declares one. The next write records it.
  */
-export async function openStore(location: StateLocation): Promise<OpenStateStoreResult> {
+export async function openStore(
+  location: StateLocation,
+  declaredSource?: string,
+): Promise<OpenStateStoreResult> {
   const backend = toBackend(location);
   try {
-    return await open(backend);
+    return await open(backend, declaredSource);
   } catch (error) {
     return {
       problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),
@@ -40,13 +46,18 @@ export async function openStore(location: StateLocation): Promise<OpenStateStore
   }
 }
 
-async function open(backend: StateBackend): Promise<OpenStateStoreResult> {
+async function open(
+  backend: StateBackend,
+  declaredSource: string | undefined,
+): Promise<OpenStateStoreResult> {
   const { text: content, problem: emptied } = await backend.read();
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
   const hash = backend.computeHash(content);
-  const state = new MutableState(file);
+  const state = new MutableState(
+    declaredSource === undefined ? file : withProviderSource(file, declaredSource),
+  );
   const journal = await readTextIfExists(backend.journal);
   if (journal === undefined)
     return { store: new StateStoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
@@ -66,6 +77,12 @@ async function open(backend: StateBackend): Promise<OpenStateStoreResult> {
       backend.isRemote && read.entries.length > 0 ? await checkObsoleteErroredState(writer.identity) : [],
   };
 }
+
+/** Sets the provider's address. An address that Terraform recorded for the same source is kept. */
+const withProviderSource = (file: StateFile, source: string): StateFile =>
+  file.providerSource === qualifyProviderSource(source, "registry.terraform.io")
+    ? file
+    : { ...file, providerSource: qualifyProviderSource(source) };
 
 /**
  * Returns the creates and updates from a killed run that still need recovery. A create is dropped if its instance is

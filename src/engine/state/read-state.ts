@@ -1,5 +1,6 @@
 /** @module Parses a state file in OpenTofu's format version 4. Invalid files are rejected and never repaired. */
 
+import { providerSource as defaultSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
@@ -26,7 +27,6 @@ import {
   type StateInstance,
   type StateOutput,
   type StateResource,
-  storedProvider,
   type UnmanagedStateResource,
 } from "./state.ts";
 
@@ -105,6 +105,7 @@ function readFile(scanner: JsonScanner): StateFile {
   let outputs: ReadonlyMap<string, StateOutput> = new Map();
   const resources = new Map<string, StateResource>();
   const foreign: UnmanagedStateResource[] = [];
+  let providerSource = defaultSource;
   let checkResults = "null";
   scanner.object((name) => {
     // Detect encryption early, so that the file is not reported as corrupt or invalid.
@@ -116,7 +117,7 @@ function readFile(scanner: JsonScanner): StateFile {
     else if (name === "serial") serial = expectCount(scanner, "serial");
     else if (name === "lineage") lineage = expectString(scanner, "lineage");
     else if (name === "outputs") outputs = readOutputs(scanner);
-    else if (name === "resources") readResources(scanner, resources, foreign);
+    else if (name === "resources") providerSource = readResources(scanner, resources, foreign);
     else if (name === "check_results") checkResults = detachString(scanner.raw());
     else scanner.skip();
   });
@@ -128,7 +129,8 @@ function readFile(scanner: JsonScanner): StateFile {
   if (toolVersion === undefined || !/^\d+\.\d+\.\d+/.test(toolVersion)) {
     throw corruptStateError('The "terraform_version" field is not a valid version number.');
   }
-  return { toolVersion, serial, lineage, outputs, resources, foreign, checkResults };
+  const provider = providerSource === defaultSource ? {} : { providerSource };
+  return { toolVersion, serial, lineage, outputs, resources, ...provider, foreign, checkResults };
 }
 
 /** Reads the `outputs` field of a state. */
@@ -155,14 +157,16 @@ export function readOutputs(scanner: JsonScanner): ReadonlyMap<string, StateOutp
   return outputs;
 }
 
+/** Reads the `resources` field into the two collections, and returns the source address of the Conn3x provider. */
 function readResources(
   scanner: JsonScanner,
   resources: Map<string, StateResource>,
   foreign: UnmanagedStateResource[],
-): void {
+): string {
+  let providerSource = defaultSource;
   if (scanner.kind() === "null") {
     scanner.skip();
-    return;
+    return providerSource;
   }
   expect(scanner, "array", "resources");
   scanner.array(() => {
@@ -180,7 +184,9 @@ function readResources(
     const { current, deposed } = instances;
     const old = deposed.size === 0 ? {} : { deposed };
     resources.set(address, { module, type, name, instances: current, ...old });
+    providerSource = defaultProvider.exec(head.provider)![1]!;
   });
+  return providerSource;
 }
 
 interface StateResourceHeader {
@@ -232,8 +238,15 @@ function readResource(scanner: JsonScanner): {
   };
 }
 
+/** Matches the default configuration of a provider in the root module, and captures its source address. */
+const defaultProvider = /^provider\["([^"/]+\/[^"/]+\/[^"/]+)"\]$/;
+
 const isConn3xResource = ({ provider, mode, type, name }: StateResourceHeader): boolean =>
-  provider === storedProvider && mode === "managed" && type !== "" && name !== "";
+  defaultProvider.test(provider) &&
+  mode === "managed" &&
+  type !== "" &&
+  (provider.endsWith('/conn3x"]') || type.startsWith("conn3x_")) &&
+  name !== "";
 
 const formatResourceAddress = ({ module, mode, type, name }: StateResourceHeader): string =>
   inModule(module, mode === "data" ? `data.${type}.${name}` : `${type}.${name}`);

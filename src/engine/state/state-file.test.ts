@@ -9,7 +9,7 @@ import { encodeText } from "./encode-text.ts";
 import { escapeLikeGo, indentJson } from "./json-layout.ts";
 import { readState } from "./read-state.ts";
 import { serializeValue } from "./serialize-value.ts";
-import { MutableState, type StateFile, type StateInstance, storedProvider } from "./state.ts";
+import { MutableState, type StateFile, type StateInstance } from "./state.ts";
 import { compareKeys, formatState, serializeState } from "./write-state.ts";
 
 /** Reads a state that OpenTofu or Terraform wrote for `capture.tf`. */
@@ -18,7 +18,7 @@ const fixture = (name: string): string =>
 const withConn3xProvider = (text: string): string =>
   text.replaceAll(
     JSON.stringify('provider["terraform.io/builtin/terraform"]'),
-    JSON.stringify(storedProvider),
+    JSON.stringify('provider["registry.opentofu.org/conn3x/conn3x"]'),
   );
 
 function read(text: string): StateFile {

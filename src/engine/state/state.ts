@@ -9,12 +9,6 @@ import { type InstanceKey, type ParsedResourceAddress, resourceAddress } from ".
 /** The OpenTofu version that is written to the `terraform_version` field of a new state. */
 export const stateToolVersion = "1.12.0";
 
-/**
- * The address of the Conn3x provider in a state file. OpenTofu and the embedded engine use the same address, so that
- * they can share a state.
- */
-export const storedProvider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
-
 /** A resource instance in the state. */
 export interface StateInstance {
   readonly key: InstanceKey;
@@ -73,6 +67,11 @@ export interface StateFile {
    * The resources, keyed by an address such as `conn3x_file.web__config` or `module.a["x"].conn3x_file.web__config`.
    */
   readonly resources: ReadonlyMap<string, StateResource>;
+  /**
+   * The source address of the provider that manages {@link resources}, such as `registry.example.com/acme/conn3x`. It is
+   * absent for the default address.
+   */
+  readonly providerSource?: string;
   readonly foreign: readonly UnmanagedStateResource[];
   /** The `check_results` field, as JSON text. */
   readonly checkResults: string;

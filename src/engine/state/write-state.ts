@@ -3,18 +3,18 @@
  * OpenTofu.
  */
 
+import { providerSource } from "../../compiler/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import { joinTextParts, type LazyTextChunk } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
-import {
-  type StateFile,
-  type StateInstance,
-  type StateOutput,
-  type StateResource,
-  storedProvider,
-  type UnmanagedStateResource,
+import type {
+  StateFile,
+  StateInstance,
+  StateOutput,
+  StateResource,
+  UnmanagedStateResource,
 } from "./state.ts";
 
 /** Formats a state as fully indented JSON, in the same layout as OpenTofu. */
@@ -55,9 +55,10 @@ const outputMembers = ({ value, type, sensitive }: StateOutput): string[] => [
 function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<LazyTextChunk> {
   const found: { readonly sortKey: ResourceAddressFields; readonly parts: () => Iterable<LazyTextChunk> }[] =
     [];
+  const provider = `provider["${state.providerSource ?? providerSource}"]`;
   for (const resource of state.resources.values()) {
     const sortKey = { ...resource, mode: "managed" };
-    found.push({ sortKey, parts: () => resourceParts(resource, instanceText) });
+    found.push({ sortKey, parts: () => resourceParts(resource, provider, instanceText) });
   }
   for (const foreign of state.foreign) {
     found.push({ sortKey: foreign, parts: () => [indentJson(escapeLikeGo(foreign.json), 2)] });
@@ -84,6 +85,7 @@ const compareAddresses = (a: ResourceAddressFields, b: ResourceAddressFields): n
 
 function* resourceParts(
   { module, type, name, instances, deposed }: StateResource,
+  provider: string,
   instanceText: typeof serializeInstance,
 ): Generator<LazyTextChunk> {
   const all = deposed === undefined ? instances.values() : [...instances.values(), ...deposed.values()];
@@ -95,7 +97,7 @@ function* resourceParts(
     '"mode": "managed"',
     `"type": ${jsonString(type)}`,
     `"name": ${jsonString(name)}`,
-    `"provider": ${jsonString(storedProvider)}`,
+    `"provider": ${jsonString(provider)}`,
     '"instances": [',
   ];
   yield `{\n      ${head.join(",\n      ")}\n`;

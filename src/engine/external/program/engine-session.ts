@@ -3,7 +3,13 @@
  * and creates a private temporary directory for plan files.
  */
 import { join } from "node:path";
-import { type Configuration, isOverride } from "../../../compiler/index.ts";
+import {
+  type Configuration,
+  findDeclaredProviderSource,
+  isOverride,
+  providerSource,
+  qualifyProviderSource,
+} from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
@@ -125,7 +131,8 @@ export async function openSession(
       ? preloadStoredInstances(program, options).catch(() => [])
       : Promise.resolve([]);
     const { logins, log, imports } = setup;
-    attached = await attachProvider(directory, { sessions, stored, logins, log, imports });
+    const addresses = listProviderAddresses(configuration);
+    attached = await attachProvider(directory, { sessions, addresses, stored, logins, log, imports });
     const runner = createProgramRunner({
       program,
       configuration,
@@ -146,6 +153,19 @@ export async function openSession(
     await close();
     throw error;
   }
+}
+
+/**
+ * Lists the source addresses to attach the provider under. Remote modules and older states may use the default address,
+ * and an address without a host belongs to a different registry in each engine.
+ */
+function listProviderAddresses(configuration: Configuration): readonly string[] {
+  const source = findDeclaredProviderSource(configuration) ?? providerSource;
+  return [
+    providerSource,
+    qualifyProviderSource(source),
+    qualifyProviderSource(source, "registry.terraform.io"),
+  ];
 }
 
 /**

@@ -1,7 +1,14 @@
 /**
  * @module Prepares the working directory for OpenTofu or Terraform by generating the `.tf` files and running `init`.
  */
-import { type Configuration, emitHcl, writeOutputs } from "../../../compiler/index.ts";
+import { join } from "node:path";
+import {
+  type Configuration,
+  collectConfigurations,
+  emitHcl,
+  emitTree,
+  writeOutputs,
+} from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
@@ -24,15 +31,15 @@ export async function writeCompiledFiles(
   configuration: Configuration,
   inputs?: readonly VariableInput[],
 ): Promise<readonly Diagnostic[]> {
-  const all = [...collectConfigurations(configuration)];
+  const all = collectConfigurations(configuration);
   const errors = all.flatMap((each) => each.diagnostics).filter((found) => hasErrors([found]));
   if (errors.length > 0) return [...new Set(errors)];
   const diagnostics: Diagnostic[] = [];
   if (inputs !== undefined)
     diagnostics.push(...validateHosts({ configuration, variables: inputs, provider }));
   if (hasErrors(diagnostics)) return diagnostics;
-  for (const each of all) {
-    diagnostics.push(...(await writeOutputs(each.directory, emitHcl(each))).diagnostics);
+  for (const { directory, outputs } of emitTree(configuration, emitHcl)) {
+    diagnostics.push(...(await writeOutputs(join(configuration.directory, directory), outputs)).diagnostics);
   }
   return diagnostics;
 }
@@ -55,19 +62,6 @@ interface WorkingDirectoryOptions {
   readonly statePath: string | undefined;
   /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
-}
-
-/** Collects a configuration and the configurations of all local modules that it calls, without duplicates. */
-function collectConfigurations(
-  configuration: Configuration,
-  found = new Set<Configuration>(),
-): ReadonlySet<Configuration> {
-  if (found.has(configuration)) return found;
-  found.add(configuration);
-  for (const { configuration: module } of configuration.modules.values()) {
-    if (module !== undefined) collectConfigurations(module, found);
-  }
-  return found;
 }
 
 /**

@@ -51,6 +51,8 @@ export interface ProviderAttachOptions {
    * share this pool.
    */
   readonly sessions: SessionPool;
+  /** The source addresses under which the engine may request the provider. */
+  readonly addresses: readonly string[];
   /** The instances in the state. They are used to batch the refresh into one round trip per host. */
   readonly stored: Promise<readonly EngineStateInstance[]>;
   /** Looks up the SSH settings for refreshing each instance. By default, the settings stored in the state are used. */
@@ -71,7 +73,7 @@ export interface ProviderAttachOptions {
  */
 export async function attachProvider(
   directory: string,
-  { sessions, stored, logins, log = createProviderLog(), imports }: ProviderAttachOptions,
+  { sessions, addresses, stored, logins, log = createProviderLog(), imports }: ProviderAttachOptions,
 ): Promise<AttachedProvider> {
   let contactsHosts = true;
   const socket = await createSocketDirectory(directory);
@@ -114,7 +116,9 @@ export async function attachProvider(
     });
     const codes = recordDiagnosticCodes();
     return {
-      environment: { TF_REATTACH_PROVIDERS: mergeReattachProviders(reattachVariable(socket.path)) },
+      environment: {
+        TF_REATTACH_PROVIDERS: mergeReattachProviders(reattachVariable(socket.path, process.pid, addresses)),
+      },
       log,
       findUnsentFields: codes.find,
       async withoutHosts(work) {

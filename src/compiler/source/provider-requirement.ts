@@ -1,0 +1,100 @@
+/**
+ * @module Reads the `conn3x` entry of `required_providers`, and determines the provider's source address for a whole
+ * configuration.
+ * Source: OpenTofu's "Provider Requirements".
+ */
+import { basename } from "node:path";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { formatFileAndLine } from "../declare/labels.ts";
+import { literalKey, literalString } from "../hosts/literal-expressions.ts";
+import type { Configuration } from "../model.ts";
+import { overrideFileName } from "../outputs/generated-file-header.ts";
+import { collectConfigurations } from "./collect-configurations.ts";
+import { isOverride } from "./configuration-files.ts";
+
+/**
+ * The provider's source address if the configuration declares none. It includes the registry host so that OpenTofu and
+ * Terraform record the same provider in the state.
+ */
+export const providerSource = "registry.opentofu.org/conn3x/conn3x";
+
+/** The `conn3x` entry that the user wrote in `required_providers`. */
+export interface ProviderRequirement {
+  readonly entry: Attribute;
+  /** The arguments of the entry. The legacy form `conn3x = "~> 1.0"` has only `version`. */
+  readonly settings: ReadonlyMap<string, Expression>;
+  /** The source address as written, or undefined if the entry has no literal `source`. */
+  readonly source: string | undefined;
+}
+
+/** Returns the entry that applies to a module. An entry in an override file replaces all earlier entries. */
+export function findProviderRequirement({
+  sources,
+}: Pick<Configuration, "sources">): ProviderRequirement | undefined {
+  const entries = sources
+    .flatMap(({ body }) => findBlocks(body, "terraform", "tofu"))
+    .flatMap(({ body }) => findBlocks(body, "required_providers"))
+    .flatMap(({ body }) => body.items)
+    .filter((item): item is Attribute => item.kind === "attribute" && item.name === "conn3x");
+  const entry = entries.findLast(({ file }) => isOverride(file.name)) ?? entries[0];
+  if (entry === undefined) return undefined;
+  const { expression } = entry;
+  const settings = new Map(
+    expression.kind === "object"
+      ? expression.items.map(({ key, value }) => [literalKey(key) ?? "", value] as const)
+      : [["version", expression] as const],
+  );
+  const source = settings.get("source");
+  return { entry, settings, source: source && literalString(source) };
+}
+
+const findBlocks = ({ items }: HclBody, ...types: readonly string[]): readonly Block[] =>
+  items.filter((item): item is Block => item.kind === "block" && types.includes(item.type));
+
+const listRequirements = (root: Configuration): readonly ProviderRequirement[] =>
+  collectConfigurations(root).flatMap((module) => findProviderRequirement(module) ?? []);
+
+/**
+ * Returns the source address that the root module declares, as written. If it declares none, the address comes from a
+ * local module. Returns undefined if no module declares one.
+ */
+export const findDeclaredProviderSource = (root: Configuration): string | undefined =>
+  listRequirements(root).find(({ source }) => source !== undefined)?.source;
+
+/**
+ * Converts a source address to the form `HOST/NAMESPACE/TYPE` that states and plans use.
+ *
+ * @param registry the host of the engine's default registry
+ */
+export function qualifyProviderSource(source: string, registry = "registry.opentofu.org"): string {
+  const parts = source.toLowerCase().replace(":443/", "/").split("/");
+  return [...[registry, "hashicorp"].slice(0, Math.max(0, 3 - parts.length)), ...parts].join("/");
+}
+
+/** Returns the provider's full source address for a configuration, as OpenTofu reports it. */
+export const getProviderName = (root: Configuration): string =>
+  qualifyProviderSource(findDeclaredProviderSource(root) ?? providerSource);
+
+/** Reports the entries that would make a module use a different provider than the rest of the configuration. */
+export function checkProviderRequirements(root: Configuration): readonly Diagnostic[] {
+  const requirements = listRequirements(root);
+  const first = requirements.find(({ source }) => source !== undefined);
+  const expected = first?.source ?? providerSource;
+  return requirements.flatMap(({ entry, settings, source }) => {
+    const range = settings.get("source") ?? entry.nameRange;
+    const fix = `Set source = "${expected}".`;
+    if (source === undefined) {
+      // The generated override file supplies a missing source, unless OpenTofu merges the user's file after it.
+      const isMergedLater = isOverride(entry.file.name) && basename(entry.file.name) > overrideFileName;
+      if (!settings.has("source") && !isMergedLater) return [];
+      const detail = `This entry replaces all other requirements for conn3x, so it needs a source that is a literal string. ${fix}`;
+      return [errorDiagnostic("missing-provider-source", "Missing provider source", detail, { range })];
+    }
+    if (qualifyProviderSource(source) === qualifyProviderSource(expected)) return [];
+    const detail = `This module requires conn3x from "${source}", but ${formatFileAndLine(first!.entry)} requires it from "${expected}". OpenTofu would treat them as two providers, and the module would not receive the provider's configuration. ${fix}`;
+    return [
+      errorDiagnostic("conflicting-provider-source", "Conflicting provider sources", detail, { range }),
+    ];
+  });
+}
