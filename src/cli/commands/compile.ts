@@ -51,7 +51,7 @@ export async function runCompile({ terminal, options }: CommandContext<CompileOp
 
   const check = options.flag("check");
   const base = options.value("out") ?? ".";
-  const outputs = emitTree(configuration, options.value("format") === "json" ? emitJson : emitHcl);
+  const outputs = emitTree(configuration, options.value("format") === "json" ? emitJson : emitHcl, base);
   if (base === ".") grantModulesWithoutRepository(outputs);
   let failed = false;
   let changed = false;

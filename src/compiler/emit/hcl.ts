@@ -15,6 +15,7 @@ import { rewriteConcealedReferences, rewriteConcealedReferencesInText } from "./
 import type { EmitOptions } from "./emit-options.ts";
 import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
+import { printSourceCheck } from "./source-check.ts";
 import { attachComments } from "./source-comments.ts";
 
 /**
@@ -62,7 +63,8 @@ function emitFile(
   const text = isJsonSource(name)
     ? printJsonSource(source, configuration)
     : replaceCircuits(source, configuration);
-  return withHeader(name, formatText(text));
+  const check = sourceDirectory === undefined ? "" : printSourceCheck(source.file, sourceDirectory);
+  return withHeader(name, formatText(text + check));
 }
 
 /** Returns the text of an HCL file with each `circuit` block replaced by the OpenTofu blocks that it compiles to. */

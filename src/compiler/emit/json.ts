@@ -9,6 +9,7 @@ import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
+import { sourceCheckToJson } from "./source-check.ts";
 
 /**
  * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`. If needed, also generates `conn3x_override.tf.json`,
@@ -62,5 +63,6 @@ function emitFile(
       tree.add([block.type, ...block.labels.map((label) => label.value)], blockToJson(block, origin));
     }
   }
+  if (sourceDirectory !== undefined) tree.add(["locals"], sourceCheckToJson(source.file, sourceDirectory));
   return withJsonHeader(basename(source.file.name), tree.toJson());
 }

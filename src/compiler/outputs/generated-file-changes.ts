@@ -1,6 +1,6 @@
 /** @module Plans the changes that update the generated files in a directory and remove stale ones. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { overrideFileName, readHeader } from "./generated-file-header.ts";
+import { normaliseLineEndings, overrideFileName, readHeader } from "./generated-file-header.ts";
 
 export type GeneratedFileAction =
   | { readonly action: "write"; readonly name: string; readonly text: string }
@@ -31,7 +31,8 @@ export function planOutputs(
   const diagnostics: Diagnostic[] = [];
   for (const [name, text] of outputs) {
     const present = existing.get(name);
-    if (present === text) continue;
+    // Git may check out both the source and the generated file with CRLF line endings.
+    if (present !== undefined && normaliseLineEndings(present) === normaliseLineEndings(text)) continue;
     const problem = present === undefined ? undefined : checkOverwritable(name, present);
     if (problem === undefined) actions.push({ action: "write", name, text });
     else diagnostics.push(problem);

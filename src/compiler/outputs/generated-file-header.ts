@@ -88,4 +88,5 @@ function readJsonHeader(text: string): GeneratedFileHeader | undefined {
 const checksum = (text: string): string =>
   createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
 
-const normaliseLineEndings = (text: string): string => text.replaceAll("\r\n", "\n");
+/** Converts CRLF line endings to LF. */
+export const normaliseLineEndings = (text: string): string => text.replaceAll("\r\n", "\n");
