@@ -15,6 +15,8 @@ const readPage = (page: string): string => readFileSync(join(import.meta.dirname
 const hosts = `hosts = { web1 = "10.0.1.5" }\n`;
 /** The local value that the example of a compiled resource refers to. */
 const locals = `locals {\n  conn3x_web_hosts = {}\n}\n`;
+/** The step that the example of an override file changes. */
+const overriddenStep = 'step "config" {\nfile {\npath = "/etc/web.conf"\ncontent = ""\n}\n}\n';
 
 function configurationWith(example: string): string {
   if (example.startsWith("resource")) return locals + example;
@@ -29,12 +31,16 @@ describe.each(["docs/concepts/circuits.md", "docs/reference/language.md"])("exam
   });
 
   it.each(examples)("%s", (example) => {
-    const file = new SourceFile("main.circuit.hcl", configurationWith(example));
-    const { diagnostics } = compileFiles([file], {
-      directory: ".",
-      kinds,
-      isModule: example.startsWith("# modules/"),
-    });
+    const isOverride = example.startsWith("# override.tf");
+    const main = new SourceFile("main.circuit.hcl", configurationWith(isOverride ? overriddenStep : example));
+    const { diagnostics } = compileFiles(
+      isOverride ? [main, new SourceFile("override.tf", example)] : [main],
+      {
+        directory: ".",
+        kinds,
+        isModule: example.startsWith("# modules/"),
+      },
+    );
     expect(diagnostics).toEqual([]);
     expect(formatText(example)).toBe(example);
   });

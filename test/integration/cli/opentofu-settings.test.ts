@@ -80,7 +80,7 @@ describe("the documented table", () => {
   test.each([
     'required_version = ">= 99"',
     'backend "s3" {}',
-    'required_providers {\n conn3x = { source = "conn3x/conn3x", version = ">= 99" }\n}',
+    "required_providers {\n conn3x = { source = 1 }\n}",
     "encryption {}",
     "cloud {}",
     'provider_meta "conn3x" {}',
@@ -91,6 +91,14 @@ describe("the documented table", () => {
     expect(status).toBeDefined();
     const outcome = await createProject({ "main.tf": main + settings(setting) }).run("plan");
     expect(outcome.status, outcome.stderr).toBe(status === "ignored" ? 0 : 1);
+  });
+
+  test("the version constraint of the provider has no effect", async () => {
+    const pinned = settings(
+      'required_providers {\n conn3x = { source = "conn3x/conn3x", version = ">= 99" }\n}',
+    );
+    const outcome = await createProject({ "main.tf": main + pinned }).run("plan");
+    expect(outcome.status, outcome.stderr).toBe(0);
   });
 });
 
