@@ -98,11 +98,17 @@ interface ComparedPlan {
   readonly output_changes: Record<string, { after: unknown; after_sensitive: unknown }>;
 }
 
+/** Returns the overridden login settings. An external engine plans a module's step with `ssh_settings`. */
+function getEndpoint(after: Record<string, unknown>): readonly unknown[] {
+  const { address, port, transport } = (after.ssh ?? after.ssh_settings) as Record<string, unknown>;
+  return [address, port, transport];
+}
+
 const summarise = ({ resource_changes, output_changes }: ComparedPlan) => ({
   ...Object.fromEntries(
     resource_changes.map(({ address, change: { after } }) => [
       address,
-      [after.content, after.mode, after.ssh],
+      [after.content, after.mode, getEndpoint(after)],
     ]),
   ),
   ...Object.fromEntries(
