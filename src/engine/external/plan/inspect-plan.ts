@@ -2,6 +2,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { isZip } from "../../../platform/files/zip.ts";
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { tryParseJson } from "../../../values/json/json-text.ts";
 import { fieldOf, type Json } from "../../../values/json/json-tree.ts";
@@ -11,7 +12,6 @@ import { type EngineSessionOptions, openSession } from "../program/engine-sessio
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { convertEnginePlan, type PlanMetadata, readPlanJson } from "../run/plan-and-apply.ts";
 import { isEmbeddedPlan, readEnginePlan, type SavedPlanMetadata } from "../run/plan-file.ts";
-import { isZip } from "../run/zip.ts";
 import { applyExternalForecasts } from "./apply-forecasts.ts";
 import { loadKnownConfiguration } from "./static-configuration.ts";
 
