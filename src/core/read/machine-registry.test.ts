@@ -34,7 +34,8 @@ test.each<[string, Session, Session]>([
 });
 
 test("distinguishes machines at the same address without exposing their machine-id", async () => {
-  const of = (stdout: string | Error) => createMachineRegistry().getId(session("10.0.0.1", stdout));
+  const of = async (stdout: string | Error) =>
+    (await createMachineRegistry().getId(session("10.0.0.1", stdout)))?.id;
   const hash = await of(one);
   expect(hash).toMatch(/^[\da-f]{32}$/);
   expect(hash).not.toBe(id);
@@ -47,7 +48,7 @@ test.each([
   ["whose machine-id is uninitialised", "machine uninitialized,boot1,net:[1]\n"],
   ["that is unreachable", new Error()],
 ])("returns no ID for a host %s", async (_, stdout) => {
-  expect(await createMachineRegistry().getId(session("10.0.0.1", stdout))).toBe(undefined);
+  expect((await createMachineRegistry().getId(session("10.0.0.1", stdout)))?.id).toBe(undefined);
 });
 
 test("queries a host once, and again only if the query failed", async () => {
@@ -58,8 +59,8 @@ test("queries a host once, and again only if the query failed", async () => {
   expect((host as ReturnType<typeof scriptedSession>).log).toHaveLength(1);
   const failing = scriptedSession([new Error(), { stdout: one }]);
   expect(await machines.getId(failing)).toBe(undefined);
-  expect(await machines.getId(failing)).toBe(both[1]);
+  expect(await machines.getId(failing)).toEqual(both[1]);
   const dumb = scriptedSession([{ stdout: "no machine" }]);
-  expect([await machines.getId(dumb), await machines.getId(dumb)]).toEqual([undefined, undefined]);
+  expect([await machines.getId(dumb), await machines.getId(dumb)]).toEqual([{}, {}]);
   expect(dumb.log).toHaveLength(1);
 });
