@@ -20,6 +20,7 @@ import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import { HostIdRegistry } from "./login/host-id-registry.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
 import { refreshInstance } from "./login/refresh-instance.ts";
@@ -134,7 +135,7 @@ export function createProvider({
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
     isApplying,
-    run: { hasRefreshed: false, corrections: new Map() },
+    run: { hasRefreshed: false, hostIds: new HostIdRegistry(), corrections: new Map() },
     failedSessions: new Set(),
     becomeChecked: new Set(),
   };
@@ -181,6 +182,7 @@ export function createProvider({
       secrets.register(providerBlock, config);
       context.configured.now = readProviderSettings(config, process.env);
       context.run.hasRefreshed = false;
+      context.run.hostIds = new HostIdRegistry();
       context.run.corrections.clear();
       return checkProviderEnvironment(process.env);
     },

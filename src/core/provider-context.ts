@@ -16,6 +16,7 @@ import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
+import type { HostIdRegistry } from "./login/host-id-registry.ts";
 import type { PriorCorrection } from "./login/prior-correction.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
@@ -89,6 +90,7 @@ export interface ProviderContext {
   /** The progress of the current plan or apply. */
   readonly run: {
     hasRefreshed: boolean;
+    hostIds: HostIdRegistry;
     /** The corrections of prior states, keyed by the resource type and the prior state. */
     readonly corrections: Map<string, PriorCorrection>;
   };

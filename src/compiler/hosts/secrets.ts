@@ -100,8 +100,9 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
       byHost && (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
   );
   const own = new Set<StepOrHandler>(members);
-  // The provider needs the key to recognise a removed host. Without an entry, it would report that secrets are missing.
-  const isKeyOnly = circuit.fleet.onHostGone === "forget" && !inCircuit && !inHosts;
+  // The provider needs the key to recognise a removed or replaced host. Without an entry, it would report that secrets are missing.
+  const isKeyOnly =
+    (circuit.fleet.onHostGone === "forget" || mayHaveHostId(context)) && !inCircuit && !inHosts;
   const build = buildAt(circuit.nameRange);
   return {
     entries: [
@@ -115,7 +116,11 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
     ],
     entry(member, _sources, scope, build) {
       const host = scope.hostName(build);
-      if (member !== undefined && own.has(member)) return buildEntryName(circuit, host, member, build);
+      // A delegated step runs on another machine, whose host_id must not be mistaken for that of the host.
+      const isDelegated =
+        isKeyOnly && member !== undefined && "runOn" in member && member.runOn !== undefined;
+      if (member !== undefined && (own.has(member) || isDelegated))
+        return buildEntryName(circuit, host, member, build);
       return inCircuit || inHosts || isKeyOnly ? buildEntryName(circuit, host, undefined, build) : undefined;
     },
     sharedEntry: (_sources, _scope, build) =>
@@ -188,6 +193,11 @@ const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
     ? [...secretSettings, "bastion"].some((name) => ssh.attributes?.has(name) ?? true)
     : findSecretExpressions(ssh).length > 0 ||
       jumpHostSecrets.some((name) => findJumpHostSettings(ssh?.settings.get("bastion")).has(name));
+
+/** Checks whether a circuit sets `host_id`. Hosts from a provider function, such as an inventory, never have one. */
+const mayHaveHostId = (context: SshSecretsContext): boolean =>
+  (context.hosts.settings.has("host_id") && !hostsDependOnProvider(context)) ||
+  (context.circuit.ssh?.form === "block" && context.circuit.ssh.settings.has("host_id"));
 
 const hostsMayHaveSecrets = ({ hosts }: SshSecretsContext): boolean =>
   secretSettings.some((name) => hosts.settings.has(name)) ||

@@ -7,31 +7,43 @@ import type { ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 
 /**
- * Checks whether an instance that is destroyed may be forgotten if its host is down. When Conn3x runs the engine, it
- * applies `on_host_gone` itself, because it can tell why an instance is destroyed.
+ * Checks whether strict refresh must tolerate a failed read, because the host is certain to be forgotten.
+ * @param failure the diagnostic of the failed connection
  */
-export const mayForget = ({ configured, engine }: ProviderContext, ssh: Value | undefined): boolean =>
-  configured.now.goneHosts.isNamed(ssh) ||
-  (engine === "standalone" && configured.now.goneHosts.isRemoved(ssh));
+export function willBeForgotten(
+  { configured }: ProviderContext,
+  ssh: Value | undefined,
+  failure: Diagnostic,
+): boolean {
+  const { goneHosts } = configured.now;
+  return (
+    goneHosts.isNamed(ssh) || (failure.code === "host-unreachable" && goneHosts.isRemoved(ssh) === "yes")
+  );
+}
 
 /**
- * Checks whether the host of an instance that is being destroyed is gone.
+ * Checks whether the host of an instance that is being destroyed is gone. `on_host_gone` only covers a host that does
+ * not respond, because a refused login or a changed host key does not prove that the machine is gone.
+ *
  * @returns the warning for the plan, or undefined if the instance must be destroyed on its host
  */
 export async function findGoneHost(
   context: ProviderContext,
   ssh: Value | undefined,
 ): Promise<Diagnostic | undefined> {
-  const session = mayForget(context, ssh) ? findSession(context, ssh) : undefined;
+  const { goneHosts } = context.configured.now;
+  const isNamed = goneHosts.isNamed(ssh);
+  // When Conn3x runs the engine, it applies `on_host_gone` itself, because it can tell why an instance is destroyed.
+  const isRemoved = context.engine === "standalone" && goneHosts.isRemoved(ssh) !== "no";
+  const session = isNamed || isRemoved ? findSession(context, ssh) : undefined;
   if (session === undefined) return undefined;
   try {
     await context.machines.checkReachable(session);
     return undefined;
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    const cause = context.configured.now.goneHosts.isNamed(ssh)
-      ? "forget_hosts or CONN3X_FORGET_HOSTS names it"
-      : 'on_host_gone = "forget" is set';
+    if (!isNamed && error.code !== "unreachable") return undefined;
+    const cause = isNamed ? "forget_hosts or CONN3X_FORGET_HOSTS names it" : 'on_host_gone = "forget" is set';
     return warningDiagnostic(
       "host-forgotten",
       "Unreachable host will be removed from the state",
@@ -58,4 +70,4 @@ const connectionCodes: ReadonlySet<string> = new Set([
 ]);
 
 const goneHostAdvice =
-  'A destroy logs in with the SSH settings of the last apply. If they no longer work, restore the step or host, apply the new settings, and then remove it again. If the host no longer exists, set on_host_gone = "forget" in its circuit, or set the environment variable CONN3X_FORGET_HOSTS to its address, and create a new plan.';
+  'A destroy logs in with the SSH settings of the last apply. If they no longer work, restore the step or host, apply the new settings, and then remove it again. If the host no longer exists, set the environment variable CONN3X_FORGET_HOSTS to its address and create a new plan. To forget removed hosts that do not respond in future, set on_host_gone = "forget" in the circuit.';

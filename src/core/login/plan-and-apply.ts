@@ -16,12 +16,23 @@ import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
 
 /** Plans an instance against the machine that its configuration names. */
-export async function planInstance(context: ProviderContext, original: PlanRequest): Promise<PlanResponse> {
+export async function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
+  const response = await planOnConfiguredMachine(context, request);
+  if (context.engine !== "embedded") context.run.hostIds.record(request.type, response.planned);
+  return response;
+}
+
+async function planOnConfiguredMachine(
+  context: ProviderContext,
+  original: PlanRequest,
+): Promise<PlanResponse> {
   const { type, prior, config, priorPrivate } = original;
   if (isNull(prior)) return planResource(context, original);
   const login = original.login ?? getCurrentLogin(context, type, prior, priorPrivate);
   const request = login === undefined ? original : { ...original, login };
   if (isNull(config)) {
+    if (context.run.hostIds.isReplaced(type, prior))
+      return planResource(context, abandon(context, request, "host_replaced"));
     const warning = await findGoneHost(context, login ?? getSshBlock(prior));
     if (warning === undefined) return planResource(context, request);
     return withDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));

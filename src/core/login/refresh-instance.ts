@@ -8,7 +8,7 @@ import type { ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { getCurrentLogin } from "./current-login.ts";
-import { mayForget } from "./forget-gone-host.ts";
+import { willBeForgotten } from "./forget-gone-host.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
@@ -20,10 +20,12 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
   const isStored = request.login === undefined && context.engine !== "embedded";
   const failed = response.diagnostics.find(isHostLevelDiagnostic);
   const isStrict =
-    context.configured.now.isRefreshStrict && !(failed && mayForget(context, getSshBlock(request.current)));
+    context.configured.now.isRefreshStrict &&
+    !(failed && willBeForgotten(context, getSshBlock(request.current), failed));
   const advice = isStored && failed !== undefined && failed.code !== "host-unreachable";
   return {
     ...response,
+    ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
     ...(isStored && {
       private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
     }),
@@ -37,8 +39,10 @@ async function readWithStoredLogin(context: ProviderContext, request: ReadReques
   const login = getCurrentLogin(context, request.type, request.current, request.private);
   if (login === undefined) return readResource(context, request);
   const current = await readResource(context, { ...request, login });
-  if (!current.unread || current.diagnostics.some(({ code }) => code === "host-unreachable")) return current;
-  // The instance may have its own paths, which only happened to equal those of the circuit.
+  const isRefused = current.diagnostics.some(({ code }) => code === "login-refused");
+  if (!isRefused || context.configured.now.isRefreshStrict) return current;
+  // The instance may have its own key, whose path only happened to equal that of the circuit. A refused login implies
+  // that the current known hosts file has accepted the host.
   const stored = await readResource(context, request);
   return stored.unread ? current : stored;
 }

@@ -140,7 +140,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
         const diagnostics = [
           warningDiagnostic("host-unreachable", "Host is unreachable", `${host} is down.`),
         ];
-        return { state: current, private: privateData, diagnostics, unread: true };
+        return { state: current, private: privateData, diagnostics, unread: true, isHostUnreachable: true };
       }
       const content = hosts.files.get(`${host}:${text(current, "path")}`);
       if (content === undefined)

@@ -21,8 +21,11 @@ export const allCircuitsKey = "*";
 export interface GoneHostRules {
   /** Checks whether the user has named the host of an `ssh` block in `forget_hosts` or `CONN3X_FORGET_HOSTS`. */
   isNamed(ssh: Value | undefined): boolean;
-  /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_gone = "forget"`. */
-  isRemoved(ssh: Value | undefined): boolean;
+  /**
+   * Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_gone = "forget"`.
+   * @returns `possibly` if the provider's configuration cannot list the hosts of that circuit
+   */
+  isRemoved(ssh: Value | undefined): "yes" | "possibly" | "no";
 }
 
 /**
@@ -40,15 +43,19 @@ export function createGoneHostRules(
   const addresses = new Set<Plain | undefined>(
     [...circuits.values()].flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [])),
   );
+  const isEveryHostListed = [...circuits.values()].every(isPlainObject);
   return {
     isNamed: (ssh) => named.some((host) => host === getString(ssh, "address") || host === getEndpoint(ssh)),
     isRemoved(ssh) {
       const login = getString(ssh, "login");
       const { circuit, host } = parseEntryName(login ?? "");
-      if (host === undefined || !circuits.has(circuit))
-        return circuits.has(allCircuitsKey) && !addresses.has(getString(ssh, "address"));
+      if (host === undefined || !circuits.has(circuit)) {
+        if (!circuits.has(allCircuitsKey) || addresses.has(getString(ssh, "address"))) return "no";
+        return isEveryHostListed ? "yes" : "possibly";
+      }
       const hosts = circuits.get(circuit)!;
-      return hosts === null || (isPlainObject(hosts) && !Object.hasOwn(hosts, host));
+      if (!isPlainObject(hosts)) return "possibly";
+      return Object.hasOwn(hosts, host) ? "no" : "yes";
     },
   };
 }

@@ -2,7 +2,7 @@
  * Replaces machines, changes logins and removes hosts under every engine. All engines have the same expected results,
  * which are read from the hosts.
  */
-import { copyFileSync, rmSync } from "node:fs";
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -192,6 +192,51 @@ describeLab("hosts that change", () => {
           resources: 'provider "conn3x" {\nstrict_refresh = true\n}\n',
         });
         expect(await project.plan()).toEqual(failure);
+      });
+
+      test("leaves the old machine alone with create_before_destroy", exhaustive, async () => {
+        const [old, next] = lab.hosts;
+        const project = createProject(runner);
+        const steps = standardSteps.replace(
+          "notify =",
+          "lifecycle { create_before_destroy = true }\nnotify =",
+        );
+        for (const [host, id] of [
+          [old, "i-1"],
+          [next, "i-2"],
+        ] as const) {
+          await project.configure(at(host, `, host_id = "${id}"`) + ssh(), { steps });
+          await project.converge();
+        }
+        expect([await inspect(old), await inspect(next)]).toEqual([configured, configured]);
+      });
+
+      test("does not fall back to the stored known hosts file", exhaustive, async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        await project.configure(at(host) + ssh());
+        await project.converge();
+        const revoked = join(project.directory, "revoked");
+        writeFileSync(revoked, `@revoked * ${host.hostKey}\n`);
+        await project.configure(at(host) + ssh().replace(lab.lab.knownHostsFile, revoked));
+        expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 1 });
+        expect(await inspect(host)).toBe(configured);
+      });
+
+      test("does not treat a host that refuses the login as gone", exhaustive, async () => {
+        const [host] = lab.hosts;
+        const project = createProject(runner);
+        const forget = `${ssh()}\non_host_gone = "forget"`;
+        const [hosts, resources] = runner.engine
+          ? ["hosts = { web = terraform_data.machine.output }", machineResource(1, host.address)]
+          : [at(host), ""];
+        await project.configure(hosts + forget, { resources });
+        await project.converge();
+        await host.must("rm /home/deploy/.ssh/authorized_keys");
+        expect(await project.plan({ CONN3X_STRICT_REFRESH: "true" })).toMatchObject({ status: 1 });
+        await project.configure(`hosts = {}${forget}`, { resources });
+        expect(await project.run(["apply", "-auto-approve"])).toMatchObject({ status: 1 });
+        expect((await project.run(["state", "list"])).output).toContain("web__config");
       });
 
       for (const moment of ["before", "when"]) {

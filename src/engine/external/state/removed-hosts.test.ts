@@ -25,7 +25,7 @@ const removedHostDeletion = (
 };
 
 function planGoneHosts(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedChange[]) {
-  const log = createProviderLog();
+  const log = { ...createProviderLog(), wasUnreachable: () => true };
   const plan = handleGoneHosts(fakePlan(changes), loaded(onHostGone), log, () => false);
   const kept = changes.map(({ type, before }) => log.keepReason(type, before));
   return {

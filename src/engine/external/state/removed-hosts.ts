@@ -27,10 +27,11 @@ export function handleGoneHosts(
     const { host, unread, decision } = change;
     if (decision.keeps !== undefined || !isChangeOnGoneHost({ host, unread, decision })) return change;
     if (isListed(change)) return change;
-    const forgets = forgetsGoneHosts(loaded, change);
+    const stored = unmarkDeep(change.before).value;
+    const forgets = forgetsGoneHosts(loaded, change) && log.wasUnreachable(change.type, stored);
     reported.set(`${change.circuit} ${host}`, goneHostWarning(change, forgets));
     if (!forgets) return change;
-    log.keep(change.type, unmarkDeep(change.before).value, "host_gone");
+    log.keep(change.type, stored, "host_gone");
     return { ...change, decision: { ...decision, keeps: "host_gone" } };
   });
   return { ...plan, changes, diagnostics: [...plan.diagnostics, ...reported.values()] };

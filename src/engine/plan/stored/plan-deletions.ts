@@ -97,8 +97,9 @@ function forgetIfRequested(
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
+  if (instance.decision.keeps === "host_gone") return instance;
   if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
-  const forgets = forgetsGoneHosts(loaded, instance.subject);
+  const forgets = instance.existing?.isHostUnreachable === true && forgetsGoneHosts(loaded, instance.subject);
   problems.report(goneHostWarning(instance.subject, forgets));
   return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
@@ -148,7 +149,7 @@ export const goneHostWarning = (subject: InstanceIdentity, forgets: boolean): Di
  * objects.
  */
 export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
-  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, or set on_host_gone = "forget" in circuit ${circuit}.`;
+  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, set CONN3X_FORGET_HOSTS to its address, or set on_host_gone = "forget" in circuit ${circuit}.`;
 
 const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
   warningDiagnostic(

@@ -66,6 +66,8 @@ export interface RefreshedInstance {
   readonly unread: boolean;
   /** True if a read was attempted but the host was unreachable. */
   readonly unreached?: true;
+  /** See `ReadResponse.isHostUnreachable`. */
+  readonly isHostUnreachable?: true;
   /** The import ID, if this run imports the instance. */
   readonly importing?: string | undefined;
   /**
@@ -277,6 +279,7 @@ async function readInstance(
     object: same ? before : response.state,
     unread: response.unread === true,
     ...(response.unread === true ? { unreached: true } : {}),
+    ...(response.isHostUnreachable && { isHostUnreachable: true }),
     ...(response.differences && { differences: response.differences }),
     ...(response.realNames === undefined ? {} : { realNames: response.realNames }),
     private: samePrivate || isNull(response.state) ? unread.private : response.private,
