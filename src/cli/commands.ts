@@ -120,6 +120,7 @@ const configurationCommands: readonly CommandDefinition[] = [
     summary: "Compile circuits into files for OpenTofu and Terraform",
     options: [
       flag("check", "Do not write files, and fail if a compiled file is out of date"),
+      flag("module", "Compile a module that other configurations call, without a provider block"),
       {
         kind: "value",
         name: "format",

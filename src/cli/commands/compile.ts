@@ -36,10 +36,14 @@ import { kinds } from "../../resources/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 
-type CompileOption = BooleanOptionSpec<"check"> | SingleValueOptionSpec<"format" | "out">;
+type CompileOption = BooleanOptionSpec<"check" | "module"> | SingleValueOptionSpec<"format" | "out">;
 
 export async function runCompile({ terminal, options }: CommandContext<CompileOption>): Promise<ExitCode> {
-  const configuration = await loadConfiguration(".", { kinds, mayBeEmpty: true });
+  const configuration = await loadConfiguration(".", {
+    kinds,
+    mayBeEmpty: true,
+    isModule: options.flag("module"),
+  });
   // Skip diagnostics about hand-edited generated files here. They are reported with a more specific message when the
   // files are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));

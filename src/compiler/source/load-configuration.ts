@@ -33,6 +33,8 @@ export interface ConfigurationLoadOptions {
   readonly kinds: KindRegistry;
   /** Whether a directory without configuration files is accepted. The default is false. */
   readonly mayBeEmpty?: boolean;
+  /** Whether the directory is a child module, which must not configure the provider. The default is false. */
+  readonly isModule?: boolean;
 }
 
 /**
@@ -66,7 +68,7 @@ async function loadDirectory(
   loader: ConfigurationLoadContext,
 ): Promise<Configuration> {
   const { kinds } = loader;
-  const isModule = callers.length > 0;
+  const isModule = loader.isModule === true || callers.length > 0;
   const { files, diagnostics, incomplete } = await readSources(
     directory,
     isModule || loader.mayBeEmpty === true,

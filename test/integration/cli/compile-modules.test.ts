@@ -152,3 +152,17 @@ test("reports a misspelt host setting that is defined in a local value", async (
   expect(stderr).toContain('Did you mean "port"?');
   expect(listFiles("root")).toEqual(["main.circuit.hcl", "modules"]);
 });
+
+test.each([
+  [[], true],
+  [["-module"], false],
+])(
+  "with the options %j, whether a key path is copied to a provider block is %s",
+  async (options, hasBlock) => {
+    const withKey = circuit.replace("}\n}", '}\n  ssh { private_key_file = "key" }\n}');
+    writeFileSync(join(directory, "root/main.circuit.hcl"), withKey);
+    expect(await compile(...options)).toMatchObject({ status: 0 });
+    const override = readFileSync(join(directory, "root/conn3x_override.tf"), "utf8");
+    expect(override.includes('provider "conn3x"')).toBe(hasBlock);
+  },
+);
