@@ -30,7 +30,8 @@ export async function lintPlan(
   if (plan === undefined) return createFailedAnalysis(problems.length > 0 ? problems : [interruptedError]);
   const analyzers = await openAnalyzers(
     { ...source, urnOf: createUrnResolver(engine.workspace()) },
-    { ...selection, defaults: [...builtInAnalyzers.keys()] },
+    // A plain engine changes all hosts at once, so the limits for rollouts would reject most of its plans.
+    { ...selection, defaults: [...builtInAnalyzers.keys()].filter((name) => name !== "rollout") },
   );
   try {
     const analysis = await analyzers.analyze(plan);
