@@ -49,6 +49,10 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
   return withFailureCause(errorDiagnostic(code, summary, detail), error.failureCause);
 }
 
+/** The last sentence of {@link hostWarning}. */
+export const storedStateNote =
+  "The host was not read, so Conn3x uses the stored state until it can connect again.";
+
 /**
  * Converts a connection error into a warning that the plan uses the stored state for this host (rule C12). The text
  * does not depend on the resource, so the warnings deduplicate to one per host.
@@ -57,11 +61,7 @@ export const hostWarning = (error: HostError): Diagnostic =>
   warningDiagnostic(
     titles[error.code].code,
     titles[error.code].summary,
-    joinSentences(
-      messageWithHost(error),
-      error.advice,
-      "The host was not read, so Conn3x uses the stored state until it can connect again.",
-    ),
+    joinSentences(messageWithHost(error), error.advice, storedStateNote),
   );
 
 const hostLevelCodes: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));

@@ -32,7 +32,7 @@ export function getCurrentLogin(
  * @returns undefined if the paths are the same, or if a later refresh could not find the new paths
  */
 export function withStoredPaths(
-  { configured }: ProviderContext,
+  { configured, run, isApplying }: ProviderContext,
   kind: Kind,
   { prior, config }: Pick<PlanRequest, "prior" | "config">,
   data: PrivateData,
@@ -40,6 +40,8 @@ export function withStoredPaths(
   if (isNull(prior)) return undefined;
   const [stored, desired] = [getSshBlock(prior), getSshBlock(config)];
   if (stored === undefined || desired === undefined || valuesEqual(stored, desired)) return undefined;
+  // During an apply, the engine only plans instances that already have a change, which includes the new paths.
+  if (!run.hasRefreshed && isApplying() !== "no") return undefined;
   const entry = configured.now.loginFiles.findEntry(desired, data.loginFiles);
   const needsLogin = kind.role === "step" && !wasSkipped(getFields(prior));
   if (entry === undefined || (needsLogin && entry !== data.loginFiles) || !setSameFiles(stored, desired))

@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
+import { isHostLevelDiagnostic, storedStateNote } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
@@ -22,7 +22,7 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
   const isStrict =
     context.configured.now.isRefreshStrict &&
     !(failed && willBeForgotten(context, getSshBlock(request.current), failed));
-  const advice = isStored && failed !== undefined && failed.code !== "host-unreachable";
+  const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
   return {
     ...response,
     ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
@@ -30,7 +30,7 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
       private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
     }),
     diagnostics: response.diagnostics.map((one) =>
-      isStrict ? asStrictError(one, advice) : advice ? withDetail(one, storedLoginNote) : one,
+      isStrict ? asStrictError(one, mayBeOutdated) : mayBeOutdated ? withDetail(one, storedLoginNote) : one,
     ),
   };
 }
@@ -58,10 +58,12 @@ const withDetail = (diagnostic: Diagnostic, sentences: string): Diagnostic => ({
 /** Turns the warning about a failed read into an error. Settings that are known only after apply are not a failure. */
 function asStrictError(diagnostic: Diagnostic, usedStoredLogin: boolean): Diagnostic {
   if (diagnostic.severity === "error" || diagnostic.code === "host-not-yet-known") return diagnostic;
-  const detail = diagnostic.detail.replace(/\nThe host was not read, .*$/, "");
+  const detail = diagnostic.detail.replace(`\n${storedStateNote}`, "");
   const next = usedStoredLogin
     ? " A refresh logs in with the SSH settings of the last apply. If you have changed them, apply once without strict refresh."
-    : "";
+    : diagnostic.code === "host-unreachable"
+      ? " If you are replacing or removing this machine, set CONN3X_FORGET_HOSTS to its address, or apply once without strict refresh."
+      : "";
   return withDetail(
     { ...diagnostic, severity: "error", detail },
     `This is an error because strict_refresh or CONN3X_STRICT_REFRESH is set.${next}`,

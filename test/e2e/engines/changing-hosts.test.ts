@@ -239,6 +239,20 @@ describeLab("hosts that change", () => {
         expect((await project.run(["state", "list"])).output).toContain("web__config");
       });
 
+      if (runner.engine)
+        test("accepts a new key path while the address is unknown", exhaustive, async () => {
+          const [host] = lab.hosts;
+          const project = createProject(runner);
+          for (const image of [1, 2]) {
+            const login = ssh({ key: copyKey(project, `key${image}`) });
+            await project.configure(`hosts = { web = terraform_data.machine.output }${login}`, {
+              resources: machineResource(image, host.address),
+            });
+            await replaceDuringApply(project, project.converge(), async () => undefined);
+          }
+          expect(await host.must("grep -c migrated /srv/log")).toBe("1\n");
+        });
+
       for (const moment of ["before", "when"]) {
         const options = moment === "when" ? unlessPlain : exhaustive;
         test(

@@ -14,11 +14,11 @@ const listBlocks = (language: string): string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text]) => text!);
 
 describeLab("docs/guides/opentofu-in-ci.md", () => {
-  const lab = labHosts(1);
+  const lab = labHosts(2);
 
   test.for(findEngines())("works as written with $name", { timeout: 300_000 }, async (engine) => {
     const [host] = lab.hosts;
-    await host.reset();
+    await Promise.all(lab.hosts.map((one) => one.reset()));
     const home = mkdtempSync(join(tmpdir(), "conn3x-ci-guide-"));
     onTestFinished(() => rmSync(home, { recursive: true, force: true }));
     const write = (path: string, text: string) => writeFileSync(join(home, path), text, { mode: 0o700 });
@@ -32,7 +32,7 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
     write("repository/backend.tf", `terraform {\n  backend "local" {\n    path = "${home}/state"\n  }\n}\n`);
     write(
       "repository/terraform.tfvars",
-      `hosts = { web1 = { address = "${host.address}", host_key = "${host.hostKey}" } }\n`,
+      `hosts = {\n${lab.hosts.map((one) => `${one.name} = { address = "${one.address}", host_key = "${one.hostKey}" }\n`).join("")}}\n`,
     );
     const shell = async (script: string) => {
       const { status, stdout, stderr } = await run([
@@ -56,9 +56,9 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
     expect(await shell(`cd ~/repository; git init -q; git add .\n${prepare}`)).toEqual(
       endsWith(0, "Manage the message of the day"),
     );
-    expect(await job(`${pullRequest}cat plan.txt`)).toEqual(endsWith(0, "Plan: 1 to add"));
-    expect(await job(`${plan}mv tfplan ~`)).toEqual(endsWith(0, "Plan: 1 to add"));
-    expect(await job(`mv ~/tfplan .\n${apply}`)).toEqual(endsWith(0, "1 added"));
+    expect(await job(`${pullRequest}cat plan.txt`)).toEqual(endsWith(0, "2 to add"));
+    expect(await job(`${plan}mv tfplan ~`)).toEqual(endsWith(0, "2 to add"));
+    expect(await job(`mv ~/tfplan .\n${apply}`)).toEqual(endsWith(0, "2 added"));
     expect(await host.must("cat /etc/motd")).toBe("This host is managed by Conn3x.\n");
     expect(await job(drift!)).toEqual(endsWith(0, "No changes"));
     await host.must("echo edited >/etc/motd");
