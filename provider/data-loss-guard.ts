@@ -59,7 +59,8 @@ export function guardRemovals(provider: Provider): Provider {
   const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
     if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
       return undefined;
-    return (await provider.readResource({ type, current: prior, private: priorPrivate })).realNames;
+    return (await provider.readResource({ type, current: prior, private: priorPrivate, isEnding: true }))
+      .realNames;
   };
   const check = async (request: PlanRequest, { decision, planned, realNames }: PlanResponse) => {
     const { type, prior } = request;

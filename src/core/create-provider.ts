@@ -135,7 +135,12 @@ export function createProvider({
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
     isApplying,
-    run: { hasRefreshed: false, hostIds: new HostIdRegistry(), corrections: new Map() },
+    run: {
+      hasRefreshed: false,
+      hostIds: new HostIdRegistry(),
+      hostWarnings: new Set(),
+      corrections: new Map(),
+    },
     failedSessions: new Set(),
     becomeChecked: new Set(),
   };
@@ -183,6 +188,7 @@ export function createProvider({
       context.configured.now = readProviderSettings(config, process.env);
       context.run.hasRefreshed = false;
       context.run.hostIds = new HostIdRegistry();
+      context.run.hostWarnings.clear();
       context.run.corrections.clear();
       return checkProviderEnvironment(process.env);
     },

@@ -12,7 +12,8 @@ import { willBeForgotten } from "./forget-gone-host.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
-  context.run.hasRefreshed = true;
+  // The provider also reads objects that it is about to destroy, which is not part of the engine's refresh.
+  context.run.hasRefreshed ||= !request.isEnding;
   const response = await (request.login === undefined
     ? readWithStoredLogin(context, request)
     : readResource(context, request));
@@ -23,13 +24,14 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
     context.configured.now.isRefreshStrict &&
     !(failed && willBeForgotten(context, getSshBlock(request.current), failed));
   const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
+  const isRepeated = !isStrict && !request.isEnding && failed !== undefined && wasReported(context, failed);
   return {
     ...response,
     ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
     ...(isStored && {
       private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
     }),
-    diagnostics: response.diagnostics.map((one) =>
+    diagnostics: (isRepeated ? [] : response.diagnostics).map((one) =>
       isStrict ? asStrictError(one, mayBeOutdated) : mayBeOutdated ? withDetail(one, storedLoginNote) : one,
     ),
   };
@@ -45,6 +47,14 @@ async function readWithStoredLogin(context: ProviderContext, request: ReadReques
   // that the current known hosts file has accepted the host.
   const stored = await readResource(context, request);
   return stored.unread ? current : stored;
+}
+
+/** Checks whether a host's warning has already been returned. The other engines remove duplicates themselves. */
+function wasReported({ engine, run }: ProviderContext, { severity, detail }: Diagnostic): boolean {
+  if (engine !== "standalone" || severity === "error") return false;
+  const isKnown = run.hostWarnings.has(detail);
+  run.hostWarnings.add(detail);
+  return isKnown;
 }
 
 const storedLoginNote =

@@ -75,13 +75,13 @@ ${steps}
       expect(ours.output).toContain(" 2 to create.");
     });
 
-    test("standalone, reports an unreachable host once per instance", async () => {
+    test("standalone, reports an unreachable host once", async () => {
       const { apply, run, destroy } = await compiled(file("first") + file("second"));
       expect((await apply()).status).toBe(0);
       await lab.hosts[1]!.cut();
       try {
         const { stdout } = await run(["plan", "-json", "-input=false"]);
-        expect(stdout.match(/"summary":"Host is unreachable"/g)).toHaveLength(2);
+        expect(stdout.match(/"summary":"Host is unreachable"/g)).toHaveLength(1);
         const ours = await conn3x(directory, "plan", `-engine=${engine.program}`);
         expect(ours.output.match(/Host is unreachable/g)).toHaveLength(1);
       } finally {
