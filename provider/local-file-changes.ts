@@ -7,14 +7,12 @@
  */
 import { listLocalSources, type PlanRequest, type Provider } from "../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../src/diagnostics/diagnostic.ts";
-import { findContradiction } from "../src/revision/plan-consistency.ts";
 import { getFields } from "../src/revision/proposed-new-state.ts";
 import { decodeMsgpack, encodeMsgpack } from "../src/values/msgpack/msgpack.ts";
-import { isWhollyKnown } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
-import { schemaType } from "../src/values/schema/schema.ts";
+import { type BlockSchema, schemaType } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
-import { valueKey } from "../src/values/value-lookup-key.ts";
+import { indexSavedChanges, type SavedChangeIndex } from "./saved-change-index.ts";
 import { readSavedChanges, type SavedChange, type SavedChangeLookup } from "./saved-plan-changes.ts";
 
 /**
@@ -27,7 +25,7 @@ export function withLocalFileChecks(
   findPlanFile: () => Promise<string | undefined>,
 ): Provider {
   let reading: Promise<SavedChangeLookup | undefined> | undefined;
-  const byType = new Map<string, ChangesByHost>();
+  const byType = new Map<string, ChangedAttributeFinder>();
   return {
     ...provider,
     async planResource(request) {
@@ -39,63 +37,66 @@ export function withLocalFileChecks(
 
       const schema = provider.schema.resources.get(request.type)!;
       const type = schemaType(schema);
-      if (!byType.has(request.type)) byType.set(request.type, groupByHost(lookUp(request.type, type)));
+      if (!byType.has(request.type))
+        byType.set(
+          request.type,
+          createChangedAttributeFinder(lookUp(request.type, type), Object.keys(schema.attributes)),
+        );
       // Compare the value that the engine will receive, in which the keys of maps are normalized.
       const final = decodeMsgpack(encodeMsgpack(response.planned, type), type);
-      const saved = findSavedChanges(byType.get(request.type)!, final);
-      const error = checkFinalPlan(request, Object.keys(schema.attributes), saved, final);
+      const error = explainChanges(request, schema, byType.get(request.type)!(request.prior, final));
       return error === undefined ? response : { ...response, diagnostics: [...response.diagnostics, error] };
     },
   };
 }
 
-/** Saved changes by their `ssh` block. The key is empty if the block was not known during the plan. */
-type ChangesByHost = ReadonlyMap<string, readonly SavedChange[]>;
+/** Returns the attributes in which the final plan of an instance contradicts the saved plan. */
+type ChangedAttributeFinder = (prior: Value, final: Value) => readonly string[];
 
-function getHostKey(object: Value): string {
-  const ssh = getFields(object)!.get("ssh");
-  return ssh !== undefined && isWhollyKnown(ssh) ? valueKey(ssh) : "";
-}
+/** The fields that select the saved changes of an instance. A plan call does not include the instance's address. */
+const identity = ["ssh", "id"];
 
-function groupByHost(changes: readonly SavedChange[]): ChangesByHost {
-  const groups = new Map<string, SavedChange[]>();
-  for (const change of changes) {
-    const key = getHostKey(change.planned);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(change);
-  }
-  return groups;
-}
-
-const contradicts = (saved: Value, final: Value, name: string): boolean =>
-  findContradiction(getFields(saved)!.get(name)!, getFields(final)!.get(name)!) !== undefined;
-
-/** Returns the saved changes that may belong to an instance. A plan call does not include the instance's address. */
-const findSavedChanges = (changes: ChangesByHost, final: Value): readonly SavedChange[] =>
-  [...new Set([getHostKey(final), ""])]
-    .flatMap((key) => changes.get(key) ?? [])
-    .filter(({ planned }) => !contradicts(planned, final, "id"));
-
-function checkFinalPlan(
-  { type, config, prior }: PlanRequest,
+function createChangedAttributeFinder(
+  changes: readonly SavedChange[],
   attributes: readonly string[],
-  saved: readonly SavedChange[],
-  final: Value,
-): Diagnostic | undefined {
-  // The engine discards the result of this call, and plans a replacement again without the prior object.
-  if (!isNull(prior) && saved.some(({ isReplacement }) => isReplacement)) return undefined;
-  const [changed = []] = saved
-    .map(({ planned }) => attributes.filter((name) => contradicts(planned, final, name)))
-    .sort((a, b) => a.length - b.length);
-  if (changed.length === 0) return undefined;
+): ChangedAttributeFinder {
+  const isReplaced = indexSavedChanges(
+    changes.filter(({ isReplacement }) => isReplacement),
+    identity,
+  );
+  const indexes = new Map<string, SavedChangeIndex>();
+  const isSaved = (final: Value, names: readonly string[]): boolean => {
+    const key = names.join();
+    if (!indexes.has(key)) indexes.set(key, indexSavedChanges(changes, [...identity, ...names]));
+    return indexes.get(key)!(final);
+  };
+  return (prior, final) => {
+    // The engine discards the result of this call, and plans a replacement again without the prior object.
+    if (!isNull(prior) && isReplaced(final)) return [];
+    if (isSaved(final, attributes) || !isSaved(final, [])) return [];
+    return attributes.filter((name) => !isSaved(final, [name]));
+  };
+}
 
+/** Returns an error if a local file explains the changed attributes. The engine reports all other contradictions. */
+function explainChanges(
+  { type, config }: PlanRequest,
+  { attributes }: BlockSchema,
+  changed: readonly string[],
+): Diagnostic | undefined {
+  if (changed.length === 0) return undefined;
+  // The engine evaluates settings again during the apply, including calls of `file` and `templatefile`.
   const setting = changed.find((name) => !isNull(getFields(config)!.get(name)!));
   if (setting !== undefined)
     return changedFileError(
       setting,
-      `The value of "${setting}" differs from the plan, because a template or another local file that it is read from was modified after the plan was created.`,
+      `The value of "${setting}" differs from the plan, usually because a template or another local file that it is read from was modified after the plan was created.`,
     );
-  const [source] = listLocalSources(type, config);
+  const inputs = changed.flatMap((name) => {
+    const { follows = [], reveals = [] } = attributes[name]!;
+    return [...follows, ...reveals];
+  });
+  const source = listLocalSources(type, config).find((one) => inputs.some((name) => name === one.setting));
   return source === undefined
     ? undefined
     : changedFileError(
