@@ -41,6 +41,8 @@ describe("configuration file names", () => {
     ["override.tf", true],
     ["a_override.tf", true],
     ["a_override.tofu.json", true],
+    ["modules/web/override.tf", true],
+    ["a_override.tf/main.tf", false],
     ["overrides.tf", false],
     ["my-override.tf", false],
   ])("detects whether %s is an override file (%s)", (name, expected) => {

@@ -36,5 +36,6 @@ export function selectSourceNames(names: Iterable<string>): readonly string[] {
     .sort();
 }
 
-/** Checks whether a file is an override file, which OpenTofu merges into the blocks of the other files. */
-export const isOverride = (name: string): boolean => /(^|_)override\.(tf|tofu)(\.json)?$/.test(name);
+/** Checks whether a name or path denotes an override file, which OpenTofu merges into the blocks of the other files. */
+export const isOverride = (name: string): boolean =>
+  /(^|_)override\.(tf|tofu)(\.json)?$/.test(basename(name));
