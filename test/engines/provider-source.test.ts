@@ -72,14 +72,15 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   test.each([
-    ["with a source", "versions.tf", `{ source = "${providerAddress}", version = "9.9.9" }`, "hcl"],
-    ["without a source", "versions.tf", '{ version = "9.9.9" }', "hcl"],
-    ["in the legacy form", "versions.tf", '"9.9.9"', "json"],
-    ["in a child module", "inner/versions.tf", '{ version = "9.9.9" }', "hcl"],
-    ["in an override file", "a_override.tf", '{ version = "9.9.9" }', "hcl"],
-  ])("enforces a version pin %s", rare, async (_, name, entry, format) => {
-    const site = openSite(engine, { [name]: requirement(entry) });
+    ["in the root module", "versions.tf", "hcl"],
+    ["with JSON output", "versions.tf", "json"],
+    ["in a child module", "inner/versions.tf", "hcl"],
+    ["in an override file", "a_override.tf", "hcl"],
+  ])("enforces a version pin %s that was edited after the compilation", rare, async (_, name, format) => {
+    const pin = (version: string) => requirement(`{ source = "${providerAddress}", version = "${version}" }`);
+    const site = openSite(engine, { [name]: pin("0.1.0") });
     expect(await site.conn3x("compile", `-format=${format}`)).toMatchObject({ status: 0 });
+    site.write(name, pin("9.9.9"));
     const { status, stdout, stderr } = await site.run(["init", "-no-color"]);
     expect([status, stderr]).toEqual([1, expect.stringContaining("9.9.9")]);
     expect(stdout).toContain('conn3x/conn3x versions matching "9.9.9"');
@@ -88,7 +89,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test.each(["hcl", "json"])("keeps configuration_aliases in %s output", rare, async (format) => {
     const site = openSite(engine, {
       "main.tf": `${requirement(`{ source = "${privateSource}" }`)}provider "conn3x" { alias = "edge" }\nmodule "edge" {\nsource = "./edge"\nproviders = { conn3x.edge = conn3x.edge }\n}\n`,
-      "edge/main.tf": `${requirement("{ configuration_aliases = [conn3x.edge] }")}resource "conn3x_file" "a" {\nprovider = conn3x.edge\npath = "\${abspath(path.root)}/edge.txt"\ncontent = "edge"\nssh {\naddress = "localhost"\ntransport = "local"\n}\n}\n`,
+      "edge/main.tf": `${requirement(`{ source = "${privateSource}", configuration_aliases = [conn3x.edge] }`)}resource "conn3x_file" "a" {\nprovider = conn3x.edge\npath = "\${abspath(path.root)}/edge.txt"\ncontent = "edge"\nssh {\naddress = "localhost"\ntransport = "local"\n}\n}\n`,
     });
     expect(await site.conn3x("compile", `-format=${format}`)).toMatchObject({ status: 0 });
     expect(await site.run(["init"])).toMatchObject({ status: 0 });

@@ -13,7 +13,7 @@ import { isJsonSource } from "../source/configuration-files.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { rewriteConcealedReferences, rewriteConcealedReferencesInText } from "./concealed-references.ts";
 import type { EmitOptions } from "./emit-options.ts";
-import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
+import { getGeneratedProviderSource, getOverrideSource } from "./override-file.ts";
 import { wrapInBody } from "./resource-block.ts";
 import { printSourceCheck } from "./source-check.ts";
 import { attachComments } from "./source-comments.ts";
@@ -41,11 +41,11 @@ export function emitHcl(
 
 function emitOverride(configuration: Configuration, options: EmitOptions): string {
   const { providerSettings } = configuration;
-  const requirement = buildProviderRequirement(configuration, options);
+  const source = getGeneratedProviderSource(configuration, options);
   const blocks: string[] = [];
-  if (requirement !== undefined) {
-    const settings = [...requirement].map(([name, value]) => buildAt(value).attribute(name, value));
-    const entry = printBody(buildAt(settings[0]!).body(settings));
+  if (source !== undefined) {
+    const build = buildAt(configuration.sources[0]!.body);
+    const entry = printBody(build.body([build.attribute("source", build.string(source))]));
     blocks.push(`terraform {\nrequired_providers {\nconn3x = {\n${entry}}\n}\n}\n`);
   }
   if (providerSettings.length > 0) {

@@ -1,14 +1,13 @@
 /** @module Emits a compiled configuration as equivalent OpenTofu files in JSON syntax. */
 import { basename } from "node:path";
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/generated-file-header.ts";
 import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
 import type { EmitOptions } from "./emit-options.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
-import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
-import { buildProviderRequirement, getOverrideSource } from "./override-file.ts";
+import { expressionToJson } from "./json-expression.ts";
+import { getGeneratedProviderSource, getOverrideSource } from "./override-file.ts";
 import { sourceCheckToJson } from "./source-check.ts";
 
 /**
@@ -28,8 +27,8 @@ export function emitJson(
   }
   const source = getOverrideSource(configuration);
   if (source !== undefined) {
-    const requirement = buildProviderRequirement(configuration, options);
-    const terraform = requirement && { required_providers: { conn3x: requirementToJson(requirement) } };
+    const address = getGeneratedProviderSource(configuration, options);
+    const terraform = address && { required_providers: { conn3x: { source: address } } };
     const settings = configuration.providerSettings.map(({ name, expression }) => [
       name,
       expressionToJson(expression),
@@ -39,14 +38,6 @@ export function emitJson(
   }
   return outputs;
 }
-
-const requirementToJson = (settings: ReadonlyMap<string, Expression>) =>
-  Object.fromEntries(
-    [...settings].map(([name, value]) => [
-      name,
-      name === "configuration_aliases" ? referenceToJson(value) : staticValueToJson(value),
-    ]),
-  );
 
 function emitFile(
   source: ParsedFile,

@@ -2,8 +2,7 @@
  * @module Determines the contents of the generated override file. OpenTofu and Terraform can locate the Conn3x
  * provider only if `required_providers` lists its source address.
  */
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { buildAt } from "../lower/syntax-builder.ts";
+import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources } from "../outputs/generated-file-header.ts";
 import { findProviderRequirement, providerSource } from "../source/provider-requirement.ts";
@@ -26,19 +25,11 @@ export function getOverrideSource(configuration: Configuration): string | undefi
     : undefined;
 }
 
-/**
- * Returns the arguments of the `conn3x` entry in the generated `required_providers` block, or undefined if the module
- * declares the source itself. OpenTofu replaces the module's own entry with this one, so its arguments are repeated.
- */
-export function buildProviderRequirement(
+/** Returns the source for the generated `required_providers` block, or undefined if the module has its own entry. */
+export const getGeneratedProviderSource = (
   configuration: Configuration,
   { providerSource: source = providerSource }: EmitOptions,
-): ReadonlyMap<string, Expression> | undefined {
-  const own = findProviderRequirement(configuration);
-  if (own?.source !== undefined) return undefined;
-  const build = buildAt(own?.entry ?? configuration.sources[0]!.body);
-  return new Map([["source", build.string(source)], ...(own?.settings ?? [])]);
-}
+): string | undefined => (findProviderRequirement(configuration) === undefined ? source : undefined);
 
 function usesConn3xProvider({ type, labels: [label] }: Block): boolean {
   if (type === "provider") return label?.value === "conn3x";

@@ -3,13 +3,11 @@
  * configuration.
  * Source: OpenTofu's "Provider Requirements".
  */
-import { basename } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { literalKey, literalString } from "../hosts/literal-expressions.ts";
 import type { Configuration } from "../model.ts";
-import { overrideFileName } from "../outputs/generated-file-header.ts";
 import { collectConfigurations } from "./collect-configurations.ts";
 import { isOverride } from "./configuration-files.ts";
 
@@ -85,10 +83,9 @@ export function checkProviderRequirements(root: Configuration): readonly Diagnos
     const range = settings.get("source") ?? entry.nameRange;
     const fix = `Set source = "${expected}".`;
     if (source === undefined) {
-      // The generated override file supplies a missing source, unless OpenTofu merges the user's file after it.
-      const isMergedLater = isOverride(entry.file.name) && basename(entry.file.name) > overrideFileName;
-      if (!settings.has("source") && !isMergedLater) return [];
-      const detail = `This entry replaces all other requirements for conn3x, so it needs a source that is a literal string. ${fix}`;
+      // The generated override file cannot supply the source. It would replace the whole entry, so OpenTofu would
+      // ignore an edited version until the next compilation.
+      const detail = `The conn3x entry in required_providers needs a source that is a literal string. Write the entry as an object that contains this line:\n\n  source = "${expected}"`;
       return [errorDiagnostic("missing-provider-source", "Missing provider source", detail, { range })];
     }
     if (qualifyProviderSource(source) === qualifyProviderSource(expected)) return [];
