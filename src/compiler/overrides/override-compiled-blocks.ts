@@ -4,6 +4,7 @@
  */
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
+import { sshSettingsName } from "../../host/login/index.ts";
 import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkSettings } from "../check/settings.ts";
 import type { DeclarationContext, DirectoryDeclarations } from "../declare/collect-declarations.ts";
@@ -37,6 +38,7 @@ export function overrideCompiledBlocks(
       continue;
     }
     if (!keepsInstances(override, context.report)) continue;
+    if (resource !== -1 && !keepsInheritedLogin(resources[resource]!, override, context.report)) continue;
     const reason = explainUnsupportedBlock(override);
     if (reason !== undefined) found.unsupportedBlocks.push({ block: override, reason });
     // The compiled part of a merged block has already been checked.
@@ -61,6 +63,17 @@ function keepsInstances({ body }: Block, report: DiagnosticCallback): boolean {
   if (item === undefined) return true;
   const detail = `The circuit determines the instances of this block, so an override file cannot set "${getItemName(item)}". Override the variable or local value that the circuit uses in "hosts", "for_each" or "when" instead.`;
   reportUnsupportedOverride(detail, item, report);
+  return false;
+}
+
+/** Reports an `ssh` block for a step of a circuit module, whose login is compiled to `ssh_settings` instead. */
+function keepsInheritedLogin(resource: Resource, { body }: Block, report: DiagnosticCallback): boolean {
+  const item = body.items.find((one) => getItemName(one) === "ssh");
+  if (item === undefined || !resource.body.items.some((one) => getItemName(one) === sshSettingsName))
+    return true;
+  const detail =
+    'This step inherits its login from the circuit that calls the module, so an override file cannot set "ssh". Remove this block, and change the "ssh" block of the calling circuit or add one to the step in the circuit file of the module.';
+  reportUnsupportedOverride(detail, item.kind === "block" ? item.header : item, report);
   return false;
 }
 

@@ -25,6 +25,18 @@ test.each([
   expect(compile({ "main.circuit.hcl": circuit, "override.tf": text }).diagnostics).toMatchObject([{ code }]);
 });
 
+test.each([
+  ["its own hosts", circuit, []],
+  ["the hosts of its caller", circuit.replace('hosts = { a = "a" }', ""), ["unsupported-override"]],
+])("checks an ssh block in the override of a module that runs on %s", (_, text, codes) => {
+  const override = 'resource "conn3x_file" "web__motd" {\nssh { address = "b" }\n}';
+  const { diagnostics } = compile(
+    { "m/main.circuit.hcl": text, "m/override.tf": override },
+    { directory: "m", isModule: true },
+  );
+  expect(diagnostics.map(({ code }) => code)).toEqual(codes);
+});
+
 test("replaces a cloud block with the backend of an override file", () => {
   const { backend, unsupportedBlocks, diagnostics } = compile({
     "a_override.tf": 'terraform {\nbackend "http" {}\n}',
@@ -45,6 +57,8 @@ test("masks the overriding default of a sensitive variable in source excerpts", 
 test.each([
   ["versions.tf", '{ source = "conn3x/conn3x" }', []],
   ["versions.tf", '{ source = "example.com/acme/conn3x" }', ["conflicting-provider-source"]],
+  ["versions.tf", '{ version = "1.0.0" }', ["missing-provider-source"]],
+  ["versions.tf", '"1.0.0"', ["missing-provider-source"]],
   ["override.tf", '{ version = "1.0.0" }', ["missing-provider-source"]],
 ])("checks the provider requirement of a module: %s, %s", (name, entry, codes) => {
   const modules = new Map([["./a", compile({ [name]: requirement(entry) })]]);
