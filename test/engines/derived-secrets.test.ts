@@ -155,6 +155,9 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     const rest = `
 output "direct" { value = conn3x_file.web__public["a"].sha256 }
 output "loop" { value = { for name, file in conn3x_file.web__public : name => "is \${file.sha256}" } }
+output "splat" { value = one(values(conn3x_file.web__public)[*].sha256) }
+output "legacy_splat" { value = [for file in conn3x_file.web__public : file].*.sha256[0] }
+output "is_splat_hidden" { value = issensitive(one(values(conn3x_file.web__text)[*].sha256)) }
 output "is_hidden" { value = issensitive(conn3x_file.web__text["a"].sha256) }`;
     await compile(workspace, circuit(workspace.directory, steps, rest));
     const conn3x = async (...args: string[]) => {
@@ -183,7 +186,14 @@ output "is_hidden" { value = issensitive(conn3x_file.web__text["a"].sha256) }`;
     // The SHA-256 hash of "abc", from FIPS 180-2.
     const hash = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
     const { stdout } = await workspace.apply();
-    for (const line of [`direct = "${hash}"`, `"a" = "is ${hash}"`, "is_hidden = true"])
+    for (const line of [
+      `direct = "${hash}"`,
+      `"a" = "is ${hash}"`,
+      "is_hidden = true",
+      `\nsplat = "${hash}"`,
+      `legacy_splat = "${hash}"`,
+      "is_splat_hidden = true",
+    ])
       expect(stdout).toContain(line);
     await conn3x("plan", "-detailed-exitcode");
     await conn3x("plan", "-detailed-exitcode", `-engine=${engine.program}`);

@@ -10,7 +10,13 @@
  * The comparison is always false. Its result inherits the sensitivity of the settings and passes it on to the value.
  */
 import { printExpression } from "../../lang/hcl/print/print.ts";
-import type { AttributeAccess, Block, Expression, ForExpression } from "../../lang/hcl/syntax-tree.ts";
+import type {
+  AttributeAccess,
+  Block,
+  Expression,
+  ForExpression,
+  SplatExpression,
+} from "../../lang/hcl/syntax-tree.ts";
 import { kinds } from "../../resources/index.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -48,11 +54,11 @@ export function rewriteConcealedReferencesInText(block: Block): string {
 
 function rewrite(expression: Expression, outer: LoopVariableTypes, listener?: RewriteListener): Expression {
   return rewriteExpression(expression, (node, bound) => {
-    if (node.kind !== "for" && node.kind !== "attributeAccess") return undefined;
+    if (node.kind !== "for" && node.kind !== "attributeAccess" && node.kind !== "splat") return undefined;
     const types = new Map(outer);
     for (const name of bound) types.set(name, undefined);
     if (node.kind === "for") return rewriteFor(node, types, listener);
-    const rewritten = rewriteAccess(node, types);
+    const rewritten = node.kind === "splat" ? rewriteSplat(node, types) : rewriteAccess(node, types);
     if (rewritten !== undefined) listener?.(node, rewritten);
     return rewritten;
   });
@@ -84,6 +90,33 @@ function rewriteAccess(node: AttributeAccess, types: LoopVariableTypes): Express
   return build.index(build.forTuple({ valueName: "v", collection, value }), build.number(0));
 }
 
+function rewriteSplat(node: SplatExpression, types: LoopVariableTypes): Expression | undefined {
+  const loop = convertSplatToFor(node);
+  if (loop === undefined || !kinds.has(findResourceType(node.source, types) ?? "")) return undefined;
+  let isConcealed = false;
+  const value = rewrite(loop.value, addLoopVariables(loop, types), () => {
+    isConcealed = true;
+  });
+  return isConcealed ? { ...loop, collection: rewrite(loop.collection, types), value } : undefined;
+}
+
+/** Converts `a[*].b` to `[for x in a[*] : x.b]`. Returns undefined if the splat has no steps or a nested splat. */
+function convertSplatToFor(node: SplatExpression): ForExpression | undefined {
+  if (node.steps.length === 0) return undefined;
+  const build = buildAt(node);
+  const valueName = "conn3x_instance";
+  let value: Expression = build.path(valueName);
+  for (const step of node.steps) {
+    if (step.kind === "splat") return undefined;
+    value =
+      step.kind === "index"
+        ? build.index(value, step.key)
+        : { ...step, kind: "attributeAccess", nameRange: step, object: value };
+  }
+  const collection: Expression = { ...node, form: "full", steps: [] };
+  return build.forTuple({ valueName, collection, value }) as ForExpression;
+}
+
 function addLoopVariables(node: ForExpression, types: LoopVariableTypes): LoopVariableTypes {
   const inner = new Map(types).set(node.valueName, findResourceType(node.collection, types));
   return node.keyName === undefined ? inner : inner.set(node.keyName, undefined);
@@ -110,6 +143,10 @@ function findResourceType(node: Expression, types: LoopVariableTypes): string | 
       return findResourceType(node.written, types);
     case "for":
       return findResourceType(node.value, addLoopVariables(node, types));
+    case "splat": {
+      const elements = node.steps.length === 0 ? node.source : convertSplatToFor(node);
+      return elements && findResourceType(elements, types);
+    }
     case "call":
       return ["values", "one"].includes(node.name) && node.args[0]
         ? findResourceType(node.args[0], types)
