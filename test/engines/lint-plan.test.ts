@@ -71,6 +71,15 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect((await conn3x(...options, "-strict")).status).toBe(1);
   });
 
+  for (const other of findEngines().filter(({ name }) => name !== engine.name))
+    test(`suggests the right engine if ${other.name} cannot read the plan`, rare, async () => {
+      const { conn3x } = await createPlan(engine, "0600");
+      expect(await conn3x("lint", "-plan=tfplan", `-engine=${other.program}`)).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining(`-engine=${engine.name}.`),
+      });
+    });
+
   test("rejects the files that it cannot check", rare, async () => {
     const failing =
       'output "a" {\nvalue = 1\nprecondition {\ncondition = var.mode == ""\nerror_message = "No."\n}\n}\n';

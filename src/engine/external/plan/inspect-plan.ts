@@ -57,7 +57,8 @@ async function inspectPlanFile(
     const { json, problems } = await session.attached.withoutHosts(() =>
       readPlanJson(session.engine, path, facts?.mode ?? "normal"),
     );
-    return problems === undefined ? inspectPlanJson(json, project, path, facts) : { problems };
+    if (problems === undefined) return inspectPlanJson(json, project, path, facts);
+    return { problems: problems.map((one) => suggestOtherEngine(one, session.engine.program.product)) };
   } finally {
     await session.close();
   }
@@ -84,6 +85,12 @@ function inspectPlanJson(
   const log = createProviderLog(facts?.log);
   const { loaded } = loadKnownConfiguration(configuration, variables);
   return { plan: applyExternalForecasts(convertEnginePlan(json, metadata, log, loaded), log, loaded).plan };
+}
+
+/** Adds a next step to a failure of `show -json`, because each engine can read only its own plan files. */
+function suggestOtherEngine(problem: Diagnostic, product: string): Diagnostic {
+  const [other, option] = product === "Terraform" ? ["OpenTofu", "tofu"] : ["Terraform", "terraform"];
+  return { ...problem, detail: `${problem.detail}\n\nIf ${other} created this plan, use -engine=${option}.` };
 }
 
 const embeddedPlanError = (path: string): Diagnostic =>
