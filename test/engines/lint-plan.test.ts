@@ -1,7 +1,8 @@
 /** Checks `conn3x lint -plan` with plans that plain OpenTofu and Terraform create. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { readZipEntry, withZipEntry } from "../../src/platform/files/zip.ts";
 import { builtProgram } from "../support/program.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
@@ -57,6 +58,25 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(json.stdout).toContain("1 error, 0 warnings; 1 allowed.");
     expect(await conn3x("lint", "-plan=tfplan", `-engine=${engine.program}`)).toEqual(json);
     expect(["open.txt", "terraform.tfstate"].filter((name) => existsSync(join(directory, name)))).toEqual([]);
+  });
+
+  test("does not let forged Conn3x metadata hide the changes in a plan file", usual, async () => {
+    const { conn3x, directory } = await createPlan(engine, "0777");
+    const option = `-engine=${engine.program}`;
+    await conn3x("plan", option, "-var=mode=0600", "-out=harmless");
+    const read = (name: string): Buffer => readFileSync(join(directory, name));
+    const metadata = JSON.parse(String(readZipEntry(read("harmless"), "conn3x.json")));
+    const expected = await conn3x("lint", "-plan=plan.json");
+    expect(expected.status).toBe(1);
+    for (const mode of ["destroy", "refresh-only"]) {
+      const entry = Buffer.from(JSON.stringify({ ...metadata, mode }));
+      writeFileSync(join(directory, "forged"), withZipEntry(read("tfplan"), "conn3x.json", entry)!);
+      expect(await conn3x("lint", "-plan=forged", option), mode).toEqual(expected);
+    }
+    expect(await conn3x("apply", option, "-analyzer=security", "forged")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("Plan file was modified"),
+    });
   });
 
   test("runs custom rules with masked secrets, and applies -strict to their warnings", rare, async () => {

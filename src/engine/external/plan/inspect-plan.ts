@@ -11,7 +11,7 @@ import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { convertEnginePlan, type PlanMetadata, readPlanJson } from "../run/plan-and-apply.ts";
-import { isEmbeddedPlan, readEnginePlan, type SavedPlanMetadata } from "../run/plan-file.ts";
+import { isEmbeddedPlan } from "../run/plan-file.ts";
 import { applyExternalForecasts } from "./apply-forecasts.ts";
 import { loadKnownConfiguration } from "./static-configuration.ts";
 
@@ -43,21 +43,22 @@ export async function inspectPlan(
 /**
  * Reads a binary plan file with the engine's `show -json`. It never runs `init`, which could change the dependency lock
  * file and make the engine reject the plan.
+ *
+ * The metadata that Conn3x adds to a saved plan is ignored. The engine applies the plan without reading that entry, so
+ * a forged entry could hide changes from the analyzers.
  */
 async function inspectPlanFile(
   options: EngineSessionOptions,
   project: PlanSource,
   path: string,
 ): Promise<PlanInspectionResult> {
-  const { facts, problem } = await readEnginePlan(path);
-  if (problem !== undefined) return { problems: [problem] };
   const { session, problems } = await openSession(options, { reads: false, isInit: true });
   if (session === undefined) return { problems };
   try {
     const { json, problems } = await session.attached.withoutHosts(() =>
-      readPlanJson(session.engine, path, facts?.mode ?? "normal"),
+      readPlanJson(session.engine, path, "normal"),
     );
-    if (problems === undefined) return inspectPlanJson(json, project, path, facts);
+    if (problems === undefined) return inspectPlanJson(json, project, path);
     return { problems: problems.map((one) => suggestOtherEngine(one, session.engine.program.product)) };
   } finally {
     await session.close();
@@ -68,21 +69,19 @@ async function inspectPlanFile(
  * Converts the output of `show -json` for a plan file.
  *
  * @param path the name of the file, for error messages
- * @param facts the metadata of a plan that Conn3x saved
  */
 function inspectPlanJson(
   json: Json | undefined,
   { configuration, variables }: PlanSource,
   path: string,
-  facts?: SavedPlanMetadata,
 ): PlanInspectionResult {
   if (!hasSupportedFormatVersion(json) || fieldOf(json, "planned_values") === undefined)
     return { problems: [invalidPlanError(path)] };
   // A failed plan lacks the changes that the engine did not reach, so it would pass checks that the real plan fails.
   if (fieldOf(json, "errored") === true) return { problems: [failedPlanError(path)] };
   const isPartial = fieldOf(json, "complete") === false;
-  const metadata: PlanMetadata = facts ?? { mode: "normal", isPartial, refresh: true, diagnostics: [] };
-  const log = createProviderLog(facts?.log);
+  const metadata: PlanMetadata = { mode: "normal", isPartial, refresh: true, diagnostics: [] };
+  const log = createProviderLog();
   const { loaded } = loadKnownConfiguration(configuration, variables);
   return { plan: applyExternalForecasts(convertEnginePlan(json, metadata, log, loaded), log, loaded).plan };
 }

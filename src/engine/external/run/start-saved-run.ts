@@ -1,5 +1,7 @@
 /** @module Starts a run that applies a saved plan file without planning again. */
 
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { arrayAt, type Json, objectAt } from "../../../values/json/json-tree.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
@@ -42,6 +44,9 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
         session,
       );
     }
+    // A refresh-only plan is shown and analyzed without its resource changes, but the engine would still apply them.
+    if (known.mode === "refresh-only" && changesResources(json))
+      return createRunWithoutPlan([modeMismatchError(path)], session);
     const { loaded } = loadKnownConfiguration(options.configuration, options.inputs);
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
@@ -51,3 +56,15 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }
+
+const changesResources = (json: Json): boolean =>
+  arrayAt(json, "resource_changes")
+    .flatMap((resource) => arrayAt(objectAt(resource, "change"), "actions"))
+    .some((action) => action !== "no-op" && action !== "read");
+
+const modeMismatchError = (path: string): Diagnostic =>
+  errorDiagnostic(
+    "plan-mode-mismatch",
+    "Plan file was modified",
+    `${path} is marked as a refresh-only plan, but it changes resources. Do not apply it. Create a new plan.`,
+  );
