@@ -79,4 +79,4 @@ export { duplicateAttributeError } from "./json/block-body.ts";
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";
-export { isOverride } from "./source/configuration-files.ts";
+export { getShadowedName, isOverride } from "./source/configuration-files.ts";

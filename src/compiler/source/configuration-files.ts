@@ -36,6 +36,10 @@ export function selectSourceNames(names: Iterable<string>): readonly string[] {
     .sort();
 }
 
+/** Returns the name of the `.tf` file that OpenTofu skips because of a `.tofu` file, or undefined for any other file. */
+export const getShadowedName = (name: string): string | undefined =>
+  /\.tofu(\.json)?$/.test(name) ? name.replace(/\.tofu(\.json)?$/, ".tf$1") : undefined;
+
 /** Checks whether a name or path denotes an override file, which OpenTofu merges into the blocks of the other files. */
 export const isOverride = (name: string): boolean =>
   /(^|_)override\.(tf|tofu)(\.json)?$/.test(basename(name));

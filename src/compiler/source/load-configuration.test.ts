@@ -79,6 +79,29 @@ describe("loading a directory", () => {
     expect(configuration.files).toHaveLength(1);
   });
 
+  it.each([
+    ["zz_override.tf", withHeader("main.circuit.hcl", 'resource "conn3x_file" "web__s" { mode = "0666" }\n')],
+    ["copy.tf.json", withJsonHeader("main.circuit.hcl", { locals: { a: 1 } })],
+    ["copy.circuit.hcl", withHeader("main.circuit.hcl", circuit("copy"))],
+  ])("reads %s as a source although it has the header of a generated file", async (name, text) => {
+    const { diagnostics, files } = await load({ "main.circuit.hcl": circuit("web"), [name]: text });
+    expect(diagnostics).toEqual([]);
+    expect(files.map((file) => file.name)).toContain(join(directory, name));
+  });
+
+  it.each([
+    "main.circuit.tofu",
+    "main.circuit.tofu.json",
+    "conn3x_override.tofu",
+    "conn3x_override.tofu.json",
+  ])("rejects %s, which OpenTofu would read instead of a generated file", async (name) => {
+    const { diagnostics } = await load({
+      "main.circuit.hcl": circuit("web"),
+      [name]: name.endsWith(".json") ? "{}" : "",
+    });
+    expect(diagnostics).toMatchObject([{ severity: "error", code: "output-file-shadowed" }]);
+  });
+
   it("warns about a generated file that was edited manually", async () => {
     const configuration = await load({
       "main.circuit.hcl": circuit("web"),

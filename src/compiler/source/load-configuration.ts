@@ -14,8 +14,9 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration } from "../model.ts";
-import { readHeader } from "../outputs/generated-file-header.ts";
-import { getSourceType, selectSourceNames } from "./configuration-files.ts";
+import { mayBeOutput } from "../outputs/generated-file-changes.ts";
+import { type GeneratedFileHeader, readHeader } from "../outputs/generated-file-header.ts";
+import { getShadowedName, getSourceType, selectSourceNames } from "./configuration-files.ts";
 import {
   checkReadyMade,
   findSourceExpression,
@@ -181,13 +182,19 @@ async function readSources(directory: string, mayBeEmpty: boolean): Promise<Dire
     if (names.includes(`${name}.json`) && getSourceType(name) === "circuit") {
       diagnostics.push(outputCollisionError(name, directory));
     }
+    const shadowed = getShadowedName(name);
+    if (shadowed !== undefined && mayBeOutput(shadowed)) {
+      diagnostics.push(shadowedOutputError(join(directory, name), shadowed));
+      continue;
+    }
     const file = await readSource(join(directory, name), diagnostics);
     incomplete ||= file === undefined;
     if (file === undefined) continue;
-    const problem = checkGeneratedFile(file);
-    if (problem !== undefined) diagnostics.push(problem);
-    if (readHeader(file.text) !== undefined) compiled.push(name);
-    else files.push(file);
+    // A header can be copied into any file. It counts only in the files that `conn3x compile` verifies or removes.
+    const header = mayBeOutput(name) ? readHeader(file.text) : undefined;
+    if (header === undefined) files.push(file);
+    else compiled.push(name);
+    if (header?.intact === false) diagnostics.push(modifiedFileWarning(file, header));
   }
   if (!mayBeEmpty && files.length === 0 && diagnostics.length === 0) {
     diagnostics.push(noConfigurationError(directory, compiled));
@@ -214,15 +221,19 @@ async function readSource(path: string, diagnostics: Diagnostic[]): Promise<Sour
   }
 }
 
-function checkGeneratedFile(file: SourceFile): Diagnostic | undefined {
-  const header = readHeader(file.text);
-  if (header === undefined || header.intact) return undefined;
-  return warningDiagnostic(
+const modifiedFileWarning = (file: SourceFile, header: GeneratedFileHeader): Diagnostic =>
+  warningDiagnostic(
     "generated-file-modified",
     `Generated file ${file.name} was modified`,
     `This file is generated from ${header.source}. Conn3x reads only the source, so the manual changes have no effect. Make the changes in the source instead.`,
   );
-}
+
+const shadowedOutputError = (path: string, output: string): Diagnostic =>
+  errorDiagnostic(
+    "output-file-shadowed",
+    `${path} hides a generated file`,
+    `OpenTofu would read this file instead of ${output}, which is a name that Conn3x uses for generated files. Rename or delete ${path}.`,
+  );
 
 function noConfigurationError(directory: string, compiled: readonly string[]): Diagnostic {
   const isCurrentDirectory = directory === ".";
