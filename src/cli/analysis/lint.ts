@@ -1,9 +1,10 @@
 /** @module Analyzes a configuration without reading the state or connecting to hosts. */
+import { existsSync } from "node:fs";
 import { openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import { createFailedAnalysis, type PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
-import type { Configuration } from "../../compiler/index.ts";
+import { type Configuration, collectConfigurations, getShadowedName } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -34,11 +35,26 @@ export async function lint(
     const analysis = await analyzers.analyze(plan);
     const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
     const skipped = isEnforced ? warnAboutSkippedBlocks(source.configuration) : [];
-    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems, ...skipped] };
+    const shadowed = warnAboutShadowedFiles(source.configuration);
+    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems, ...skipped, ...shadowed] };
   } finally {
     await analyzers.close();
   }
 }
+
+/** Returns a warning for each `.tf` file that Terraform reads, but that Conn3x and OpenTofu skip for a `.tofu` file. */
+const warnAboutShadowedFiles = (root: Configuration): readonly Diagnostic[] =>
+  collectConfigurations(root)
+    .flatMap(({ files }) => files)
+    .flatMap(({ name }) => {
+      const shadowed = getShadowedName(name);
+      if (shadowed === undefined || !existsSync(shadowed)) return [];
+      return warningDiagnostic(
+        "analysis-skipped",
+        `${shadowed} was not analyzed`,
+        `Conn3x and OpenTofu read ${name} instead, but Terraform reads ${shadowed}. Remove one of the two files, or check a Terraform plan with "conn3x lint -engine=terraform -plan=FILE".`,
+      );
+    });
 
 /**
  * Returns a warning for each module or Conn3x resource that `conn3x lint` cannot check because only OpenTofu or

@@ -69,6 +69,18 @@ test(
   },
 );
 
+test("lint warns about the files that Terraform reads instead of a .tofu file", slow, async () => {
+  const files = [
+    ["zz_override.tf", "zz_override.tofu", ""],
+    ["local/main.tf.json", "local/main.tofu.json", "{}"],
+  ] as const;
+  write("main.tofu", 'module "local" {\nsource = "./local"\n}\n');
+  for (const [hidden, preferred, text] of files) for (const name of [hidden, preferred]) write(name, text);
+  const { status, text } = await conn3x("lint -strict");
+  expect(status).toBe(1);
+  expect(text.match(/\S+(?= was not analyzed)/g)?.sort()).toEqual(files.map(([hidden]) => hidden).sort());
+});
+
 test("lint warns about blocks that an enforced analyzer cannot check", slow, async () => {
   const file = (name: string, more: string): string =>
     `resource "conn3x_file" "${name}" {\npath = "/${name}"\ncontent = ""\nssh {\naddress = "a"\n}\n${more}\n}`;
