@@ -51,13 +51,15 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     await compile(workspace);
     edit(workspace, "a.circuit.hcl", (text) => text.replace('"note"\n', '"edited"\n'));
     remove(workspace, "b.circuit.hcl");
-    workspace.write("c.circuit.hcl.json", "{}");
+    for (const name of ["a", "c"]) workspace.write(`${name}.circuit.hcl.json`, "{}");
     expect(await check(workspace, "apply", "-auto-approve")).toEqual([
       1,
       "./a.circuit.hcl was changed or deleted",
+      "./a.circuit.hcl.json is new",
       "./b.circuit.hcl was changed or deleted",
       "./c.circuit.hcl.json is new",
     ]);
+    remove(workspace, "a.circuit.hcl.json");
     await compile(workspace);
     expect(await check(workspace, "plan")).toEqual([0]);
   });

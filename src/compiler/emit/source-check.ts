@@ -10,6 +10,7 @@ import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { escapeQuoted } from "../../lang/hcl/print/quote.ts";
+import { isJsonSource } from "../source/configuration-files.ts";
 
 /** The local value that checks one compiled file. */
 interface SourceCheck {
@@ -46,6 +47,10 @@ function buildSourceCheck(source: SourceFile, sourceDirectory: string): SourceCh
   const fail = (problem: string): string =>
     `tobool("The compiled files are out of date: ${problem}. Run 'conn3x compile' and plan again.")`;
   const compiled = `"\${path.module}/\${trimsuffix(trimsuffix(name, ".json"), ".hcl")}.tf`;
+  // A source in the other syntax has the same compiled file, so the existence of that file does not cover it.
+  const otherSyntax = escapeQuoted(
+    isJsonSource(fileName) ? fileName.slice(0, -".json".length) : `${fileName}.json`,
+  );
   return {
     name: `conn3x_${toIdentifier(fileName.replace(/\.circuit\.hcl(\.json)?$/, ""))}_checksum`,
     lines: [
@@ -53,7 +58,8 @@ function buildSourceCheck(source: SourceFile, sourceDirectory: string): SourceCh
       `try(sha256(replace(file("${path}"), "\\r\\n", "\\n")) == "${computeChecksum(source)}",`,
       `${isShipped}) ? true :`,
       `${fail(`${path} was changed or deleted`)},`,
-      `[for name in ${circuitFiles} : fileexists(${compiled}") || fileexists(${compiled}.json") ? true :`,
+      `[for name in ${circuitFiles} : name != "${otherSyntax}" &&`,
+      `(fileexists(${compiled}") || fileexists(${compiled}.json")) ? true :`,
       `${fail(`${directory}/\${name} is new`)}],`,
       "]",
     ],

@@ -29,6 +29,11 @@ export function overrideCompiledBlocks(
 ): CompiledMembers {
   const [resources, calls] = [[...compiled.resources], [...compiled.calls]];
   for (const override of overrides) {
+    if (override.kind === "attribute" && /^conn3x_.*_checksum$/.test(override.name)) {
+      const detail = `The local value ${quoted(override.name)} checks that a compiled file is up to date, so it cannot be overridden. Remove the override and run "conn3x compile".`;
+      reportUnsupportedOverride(detail, override.nameRange, context.report);
+      continue;
+    }
     const address = getAddress(override);
     const resource = resources.findIndex((one) => `resource.${one.address}` === address);
     const call = calls.findIndex(({ name }) => `module.${name}` === address);

@@ -20,6 +20,7 @@ test.each([
   ['resource "conn3x_file" "web__motd" { for_each = {} }', "unsupported-override"],
   ['resource "conn3x_file" "web__motd" { other = 1 }', "unsupported-argument"],
   ["locals { conn3x_web_hosts = {} }", "missing-override-base"],
+  ["locals { conn3x_main_checksum = null }", "unsupported-override"],
   [circuit.replace("web", "other"), "extension-in-opentofu-file"],
 ])("rejects an override that would break a circuit: %s", (text, code) => {
   expect(compile({ "main.circuit.hcl": circuit, "override.tf": text }).diagnostics).toMatchObject([{ code }]);
