@@ -45,7 +45,7 @@ const getGroup = (attribute: AttributeSchema): (typeof groups)[number] =>
 function describeAttribute(attribute: AttributeSchema): string {
   const traits = [
     formatType(attribute.type),
-    ...(attribute.sensitive ? ["Sensitive"] : []),
+    ...(attribute.sensitive || attribute.concealed ? ["Sensitive"] : []),
     ...(attribute.writeOnly === undefined ? [] : ["Write-only"]),
   ];
   const replacement =
