@@ -91,7 +91,7 @@ export interface ProviderContext {
   readonly run: {
     hasRefreshed: boolean;
     hostIds: HostIdRegistry;
-    /** The details of the warnings about hosts that the refresh could not read. */
+    /** The code and the login of each failed connection that the refresh has reported. */
     readonly hostWarnings: Set<string>;
     /** The corrections of prior states, keyed by the resource type and the prior state. */
     readonly corrections: Map<string, PriorCorrection>;

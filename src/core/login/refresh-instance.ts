@@ -1,6 +1,7 @@
 /** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { valueKey } from "../../values/value-lookup-key.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { isHostLevelDiagnostic, storedStateNote } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
@@ -24,7 +25,8 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
     context.configured.now.isRefreshStrict &&
     !(failed && willBeForgotten(context, getSshBlock(request.current), failed));
   const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
-  const isRepeated = !isStrict && !request.isEnding && failed !== undefined && wasReported(context, failed);
+  const isRepeated =
+    !isStrict && !request.isEnding && failed !== undefined && wasReported(context, request, failed);
   return {
     ...response,
     ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
@@ -50,10 +52,15 @@ async function readWithStoredLogin(context: ProviderContext, request: ReadReques
 }
 
 /** Checks whether a host's warning has already been returned. The other engines remove duplicates themselves. */
-function wasReported({ engine, run }: ProviderContext, { severity, detail }: Diagnostic): boolean {
+function wasReported(
+  { engine, run }: ProviderContext,
+  { current }: ReadRequest,
+  { severity, code }: Diagnostic,
+): boolean {
   if (engine !== "standalone" || severity === "error") return false;
-  const isKnown = run.hostWarnings.has(detail);
-  run.hostWarnings.add(detail);
+  const key = `${code} ${valueKey(getSshBlock(current) ?? current)}`;
+  const isKnown = run.hostWarnings.has(key);
+  run.hostWarnings.add(key);
   return isKnown;
 }
 
