@@ -1,15 +1,15 @@
 /** Tests how the final plan of an instance is compared with a saved plan. */
 import { expect, test, vi } from "vitest";
-import type { PlanRequest, Provider } from "../src/core/index.ts";
-import { kinds } from "../src/resources/index.ts";
-import { normalizeSettings } from "../src/sdk/testing/engine-simulator.ts";
-import { fromPlain, type PlainObject } from "../src/values/plain-data.ts";
-import { schemaType } from "../src/values/schema/schema.ts";
-import { nullValue, Unknown, type Value } from "../src/values/value.ts";
-import { withLocalFileChecks } from "./local-file-changes.ts";
-import { readSavedChanges } from "./saved-plan-changes.ts";
+import { withLocalFileChecks } from "../../../provider/local-file-changes.ts";
+import { readSavedChanges } from "../../../provider/saved-plan-changes.ts";
+import type { PlanRequest, Provider } from "../../../src/core/index.ts";
+import { kinds } from "../../../src/resources/index.ts";
+import { normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
+import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
+import { schemaType } from "../../../src/values/schema/schema.ts";
+import { nullValue, Unknown, type Value } from "../../../src/values/value.ts";
 
-vi.mock("./saved-plan-changes.ts");
+vi.mock("../../../provider/saved-plan-changes.ts");
 
 const { schema } = kinds.get("conn3x_file")!;
 const type = schemaType(schema);
