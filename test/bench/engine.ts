@@ -23,9 +23,8 @@ export interface EngineRun {
 }
 
 /**
- * The maximum state size in bytes per instance of {@link simulatedCircuit} with 40 steps. A smaller state would have to
- * differ from OpenTofu's format, because most of it consists of unset settings, sensitive paths and the addresses of
- * all earlier steps.
+ * The maximum state size in bytes per instance of {@link simulatedCircuit} with 40 steps. Most of an instance consists of
+ * unset settings, sensitive paths and the addresses of all earlier steps.
  */
 export const stateBudget = 2150;
 

@@ -6,15 +6,16 @@ import { memoize } from "../../values/memoize.ts";
 import { isElements, isEntries } from "../../values/nested-values.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
-import type { Value } from "../../values/value.ts";
+import { isNull, objectValue, type Value } from "../../values/value.ts";
 
 /**
  * Serialises a value as JSON, without marks such as `sensitive`. If `type` is dynamic (`any`), the actual type is
  * stored next to the value.
  *
+ * @param isInstance whether the value is a resource instance, whose `ssh` block is stored without its unset settings
  * @throws RangeError if the value contains an unknown value or an infinite number
  */
-export function serializeValue(value: Value, type: Type): string {
+export function serializeValue(value: Value, type: Type, isInstance = false): string {
   const { data } = value;
   if (type.kind === "dynamic" && value.type.kind !== "dynamic") {
     return `{"value":${serializeValue(value, value.type)},"type":${serializeType(value.type)}}`;
@@ -33,9 +34,10 @@ export function serializeValue(value: Value, type: Type): string {
     const inner = data.get(name)!;
     const wanted = memberType(type, name, inner);
     parts.push(label);
-    // The `ssh` block is about half of an instance's JSON and is often the same for many instances. Concatenating
+    // The `ssh` block is often the same for many instances. Concatenating
     // with `+` lets V8 share that string in memory, whereas `join` would copy it.
-    if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + serializeLogin(inner);
+    if (isInstance && name === "ssh" && wanted === inner.type)
+      head = parts.splice(0).join("") + serializeLogin(inner);
     else parts.push(serializeValue(inner, wanted));
   }
   parts.push("}");
@@ -50,8 +52,15 @@ const labels = (names: readonly string[]) =>
 
 const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
 
-/** Serialises an `ssh` block. The result is cached, because resources on the same host share their SSH settings. */
-const serializeLogin = memoize((login: Value): string => serializeValue(login, login.type));
+/**
+ * Serialises an `ssh` block without its unset settings, which would be a third of an instance. Every engine reads a
+ * missing attribute as null. The result is cached, because resources on the same host share their SSH settings.
+ */
+const serializeLogin = memoize((login: Value): string => {
+  if (!isEntries(login.data)) return serializeValue(login, login.type);
+  const settings = objectValue(new Map([...login.data].filter(([, setting]) => !isNull(setting))));
+  return serializeValue(settings, settings.type);
+});
 
 /** Serialises a type as JSON, such as `["list","string"]`. */
 export const serializeType = (type: Type): string => jsonText(typeToJson(type));

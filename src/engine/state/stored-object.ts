@@ -65,7 +65,7 @@ export function encodeInstance(from: InstanceToStore): StateInstance {
     key: from.key,
     tainted: from.tainted,
     schemaVersion: schema.version,
-    attributes: serializeValue(object, from.type),
+    attributes: serializeValue(object, from.type, true),
     sensitivePaths: pathsText(schema)(present.length === marks.length ? marks : present),
     private: from.private,
     dependencies: from.dependencies,
