@@ -190,11 +190,20 @@ interface StateJson {
   }[];
 }
 
+/** Drops the null settings of an `ssh` block. The embedded engine omits them, and every engine reads that as null. */
+const withoutUnsetLoginSettings = (key: string, value: unknown): unknown =>
+  key === "ssh" && typeof value === "object" && value !== null
+    ? Object.fromEntries(Object.entries(value).filter(([, setting]) => setting !== null))
+    : value;
+
 /** Reads the state in a directory, omitting the serial and lineage and masking all revisions. */
 export function readState(directory: string): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
-  const { outputs, resources } = JSON.parse(withoutRevisions(readFileSync(path, "utf8"))) as StateJson;
+  const { outputs, resources } = JSON.parse(
+    withoutRevisions(readFileSync(path, "utf8")),
+    withoutUnsetLoginSettings,
+  ) as StateJson;
   return {
     outputs,
     resources: resources.map(({ instances, ...resource }) => ({
