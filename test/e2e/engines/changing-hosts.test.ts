@@ -69,6 +69,23 @@ describeLab("hosts that change", () => {
         });
       }
 
+      if (runner.engine && !runner.isPlain)
+        test("configures a machine that a batch of a rollout rebuilds", async () => {
+          const [rebuilt, drifted] = lab.hosts;
+          const project = createProject(runner);
+          const hosts = `hosts = { a = terraform_data.machine.output, b = "${drifted.address}" }`;
+          const circuit = `${hosts}${ssh()}\nrollout { batch = 1 }`;
+          await project.configure(circuit, { resources: machineResource(1, rebuilt.address) });
+          await project.converge();
+          await drifted.must("echo edited >/srv/app/config");
+          await project.configure(circuit, { resources: machineResource(2, rebuilt.address) });
+          await replaceDuringApply(project, project.converge(), () => reinstall(rebuilt));
+          expect([await inspect(rebuilt), await inspect(drifted)]).toEqual([
+            configured,
+            `${configured}reloaded\n`,
+          ]);
+        });
+
       if (runner.engine)
         test("fails if the apply rebuilds a machine with an unknown host key", exhaustive, async () => {
           const [host] = lab.hosts;

@@ -37,10 +37,15 @@ export interface AttachedProvider {
   /**
    * Makes the provider check during the apply whether two resources manage the same object. This is only needed if some
    * values were unknown at plan time. Otherwise the finished plan has already been checked.
-   *
-   * @param planFile the plan that is applied, with which the provider compares local files
    */
-  beginApply(planFile: string): void;
+  checkConflictsDuringApply(): void;
+  /**
+   * Runs `work` while the provider knows that the engine is applying a plan. The provider then detects machines that
+   * the apply has rebuilt, and local files that were modified since the plan.
+   *
+   * @param planFile the path of the engine's plan file
+   */
+  whileApplying<T>(planFile: string, work: () => Promise<T>): Promise<T>;
   /** Stops serving the provider. The SSH sessions stay open. */
   close(): Promise<void>;
 }
@@ -87,7 +92,6 @@ export async function attachProvider(
   const plannedChanges = createPlannedChanges();
   const held = createConflictIndex();
   let checksConflicts = false;
-  let isApplying = false;
   let appliedPlanFile: string | undefined;
   const open = (): Provider => {
     const created = createProvider({
@@ -96,7 +100,7 @@ export async function attachProvider(
       lacksSensitivePaths: true,
       sharesOwnership: true,
       engine: "attached",
-      isApplying: () => (isApplying ? "yes" : "no"),
+      isApplying: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
     const checked = withLocalFileChecks(created, async () => appliedPlanFile);
     const provider = withConflictChecks(checked, held, () => checksConflicts);
@@ -129,10 +133,16 @@ export async function attachProvider(
           contactsHosts = true;
         }
       },
-      beginApply(planFile) {
-        isApplying = true;
-        appliedPlanFile = planFile;
+      checkConflictsDuringApply() {
         checksConflicts = log.hasUnknown();
+      },
+      async whileApplying(planFile, work) {
+        appliedPlanFile = planFile;
+        try {
+          return await work();
+        } finally {
+          appliedPlanFile = undefined;
+        }
       },
       async close() {
         await serving.close();

@@ -24,13 +24,14 @@ import { applyInStages } from "./staged-apply.ts";
 
 /** Applies an approved plan one host batch at a time, using OpenTofu or Terraform. */
 export async function applyRollout(
-  { attached, engine, file }: EngineSession,
+  session: EngineSession,
   options: ExternalRunOptions,
   loaded: LoadedConfiguration,
   plan: Plan,
   stages: readonly RolloutStage[],
 ): Promise<ApplyOutcome> {
   const { events, mode, refresh, replace = [], signal } = options;
+  const { attached, engine, file } = session;
   const { log } = attached;
   const path = file("batch");
   const outcome = await applyInStages({
@@ -58,7 +59,7 @@ export async function applyRollout(
       return { plan: convertEnginePlan(json, facts, log, loaded), streamed };
     },
     applyStage: (stagePlan, sink) =>
-      runEngineApply(engine, path, options, annotateApplyEvents(stagePlan, log, sink)),
+      runEngineApply(session, path, options, annotateApplyEvents(stagePlan, log, sink)),
   });
   return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.retryRead);
 }

@@ -20,7 +20,7 @@ import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan
 import { selectPlanFields } from "../plan/plan-metadata.ts";
 import type { EngineCommandRunner, StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
-import type { EngineSessionOptions } from "../program/engine-session.ts";
+import type { EngineSession, EngineSessionOptions } from "../program/engine-session.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import {
@@ -124,22 +124,16 @@ export const variableArguments = ({
 
 /** Runs the engine's `apply` on a plan file and streams its events. */
 export const runEngineApply = (
-  engine: EngineCommandRunner,
+  { attached, engine }: Pick<EngineSession, "attached" | "engine">,
   file: string,
   settings: SharedEngineCommandSettings,
   events: EventSink,
-): Promise<StreamedCommandResult> =>
-  engine.stream(
-    [
-      "apply",
-      "-input=false",
-      "-json",
-      ...ephemeralVariableArguments(settings),
-      ...commonArguments(settings),
-      file,
-    ],
-    events,
+): Promise<StreamedCommandResult> => {
+  const options = [...ephemeralVariableArguments(settings), ...commonArguments(settings)];
+  return attached.whileApplying(file, () =>
+    engine.stream(["apply", "-input=false", "-json", ...options, file], events),
   );
+};
 
 /**
  * Returns the `-var` arguments for `apply`. They are needed only if a variable is ephemeral, because plan files do not

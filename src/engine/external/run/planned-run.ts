@@ -35,8 +35,8 @@ export function createSinglePassRun(
         received.push(event);
         options.events(event);
       });
-      session.attached.beginApply(file);
-      const streamed = await runEngineApply(session.engine, file, options, events);
+      session.attached.checkConflictsDuringApply();
+      const streamed = await runEngineApply(session, file, options, events);
       const outcome = withPendingHandlers(computeApplyOutcome(plan, received, streamed), plan, loaded);
       return withLateReads(outcome, plan, session.attached.log.retryRead);
     },
