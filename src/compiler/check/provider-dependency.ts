@@ -2,6 +2,7 @@
  * @module Detects expressions that depend on the Conn3x provider. The provider configuration must not contain them,
  * because OpenTofu configures a provider before it uses the provider's resources, data sources or functions.
  */
+import type { LoopVariableNames } from "../../lang/hcl/subexpressions.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 
@@ -20,41 +21,44 @@ export function isStaticExpression(
   names: readonly string[] = [],
 ): boolean {
   const allowed = new Set(["var", "local", "path", "terraform", ...names]);
-  const seen = new Set<string>();
-  const queue = [expression];
-  let isStatic = true;
-  for (let next = queue.pop(); next !== undefined && isStatic; next = queue.pop()) {
-    visitExpression(next, (node, bound) => {
-      if (node.kind === "call" && node.name.startsWith("provider::")) isStatic = false;
-      if (node.kind === "variable" && !bound.has(node.name) && !allowed.has(node.name)) isStatic = false;
-      if (node.kind !== "attributeAccess") return;
-      if (node.name === "facts") isStatic = false;
-      if (node.object.kind !== "variable" || node.object.name !== "local" || seen.has(node.name)) return;
-      seen.add(node.name);
-      const local = locals.get(node.name);
-      if (local !== undefined) queue.push(local);
-    });
-  }
-  return isStatic;
+  return !someSubexpression(
+    expression,
+    locals,
+    (node, bound) =>
+      (node.kind === "call" && node.name.startsWith("provider::")) ||
+      (node.kind === "variable" && !bound.has(node.name) && !allowed.has(node.name)) ||
+      (node.kind === "attributeAccess" && node.name === "facts"),
+  );
 }
 
 /** Checks whether an expression uses a Conn3x resource, data source or function, directly or through local values. */
-export function dependsOnProvider(expression: Expression, locals: LocalValues): boolean {
-  const seen = new Set<string>();
-  const queue = [expression];
+export const dependsOnProvider = (expression: Expression, locals: LocalValues): boolean =>
+  someSubexpression(expression, locals, (node, bound) => {
+    if (node.kind === "call") return node.name.startsWith("provider::conn3x::");
+    if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return false;
+    const root = node.object.name;
+    return (
+      !bound.has(root) && ((root === "data" ? node.name : root).startsWith("conn3x_") || root === "step")
+    );
+  });
+
+/** Checks whether any part of an expression, or of a local value that it refers to, satisfies a condition. */
+function someSubexpression(
+  expression: Expression,
+  locals: LocalValues,
+  matches: (node: Expression, bound: LoopVariableNames) => boolean,
+): boolean {
+  // The loop also visits the entries that it adds, and visits each only once if local values form a cycle.
+  const reachable = new Set([expression]);
   let found = false;
-  for (let next = queue.pop(); next !== undefined && !found; next = queue.pop()) {
+  for (const next of reachable) {
     visitExpression(next, (node, bound) => {
-      if (node.kind === "call" && node.name.startsWith("provider::conn3x::")) found = true;
+      found ||= matches(node, bound);
       if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
-      const root = node.object.name;
-      if (bound.has(root)) return;
-      if ((root === "data" ? node.name : root).startsWith("conn3x_") || root === "step") found = true;
-      const local = root === "local" && !seen.has(node.name) ? locals.get(node.name) : undefined;
-      if (local === undefined) return;
-      seen.add(node.name);
-      queue.push(local);
+      const local = node.object.name === "local" && !bound.has("local") ? locals.get(node.name) : undefined;
+      if (local !== undefined) reachable.add(local);
     });
+    if (found) return true;
   }
-  return found;
+  return false;
 }
