@@ -2,7 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Block, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { checkSettings } from "../check/settings.ts";
 import { isNullLiteral } from "../hosts/literal-expressions.ts";
@@ -15,9 +15,7 @@ export function convertTemplateToFile(block: Block, report: DiagnosticCallback):
     { blockName: templateStep.name, block },
     report,
   );
-  const own = ["source", "vars", "secret"].map((name) =>
-    body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name),
-  );
+  const own = ["source", "vars", "secret"].map((name) => findAttribute(body, name));
   // If `source` was missing, checkSettings has added a placeholder for it.
   const [source, vars, secret] = own;
   const build = buildAt(source!);

@@ -1,5 +1,5 @@
 /** @module Collects the expressions in a resource or block body. */
-import type { Attribute, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
 import type { Resource } from "../model.ts";
 
 /** Returns every expression that the engine evaluates for a resource, including its `lifecycle` conditions. */
@@ -34,8 +34,7 @@ export const collectIteratorNames = (body: HclBody): readonly string[] =>
 
 /** Returns the expression of the `iterator` argument in the body of a `dynamic` block. */
 const findIteratorArgument = (body: HclBody): Expression | undefined =>
-  body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === "iterator")
-    ?.expression;
+  findAttribute(body, "iterator")?.expression;
 
 /** Returns the name that an `iterator` argument specifies, or undefined if it is not a single identifier. */
 export const readIteratorName = (expression: Expression): string | undefined =>

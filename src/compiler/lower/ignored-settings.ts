@@ -3,7 +3,7 @@
  * engine passes the host's value to the provider as if it were configured. A manual change on the host would otherwise
  * be mistaken for a configuration change and trigger handlers.
  */
-import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./syntax-builder.ts";
@@ -17,14 +17,14 @@ export function withIgnoredSettings(
   lifecycle: Block | undefined,
   schema: BlockSchema,
 ): Block | undefined {
-  const ignoreChanges = findAttribute(lifecycle, "ignore_changes")?.expression;
+  const ignoreChanges = findAttribute(lifecycle?.body, "ignore_changes")?.expression;
   if (ignoreChanges === undefined || schema.blocks.drift === undefined) return drift;
   // Skip write-only settings. The engine does not compare their values, so `ignore_changes` does not affect them.
   const names = ignorableSettings(schema).filter(
     (name) => isIgnored(name, ignoreChanges) && schema.attributes[name]!.writeOnly === undefined,
   );
   if (names.length === 0) return drift;
-  const own = findAttribute(drift, "ignore");
+  const own = findAttribute(drift?.body, "ignore");
   const build = buildAt(own?.expression ?? ignoreChanges);
   const added = build.tuple(names.map(build.string));
   const ignore =
@@ -34,9 +34,6 @@ export function withIgnoredSettings(
   const others = drift?.body.items.filter((item) => item !== own) ?? [];
   return build.block("drift", [...others, build.attribute("ignore", ignore)]);
 }
-
-const findAttribute = (block: Block | undefined, name: string): Attribute | undefined =>
-  block?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);
 
 const isBareName = (expression: Expression, word: string): boolean =>
   expression.kind === "variable" && expression.name === word;

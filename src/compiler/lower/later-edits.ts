@@ -6,7 +6,7 @@
  */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -81,8 +81,7 @@ export function buildLaterEdits(
 const isSingleEdit = ({ kind }: Expression): boolean => kind === "call";
 
 const findArgument = (block: Block | undefined, name: string): Expression | undefined =>
-  block?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
-    ?.expression;
+  findAttribute(block?.body, name)?.expression;
 
 /**
  * Checks whether a step has a write-only setting, whose value and hash must not be stored.

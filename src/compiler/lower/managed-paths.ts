@@ -8,7 +8,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { fillPath, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -80,9 +80,7 @@ function findScanArgument(step: StepDeclaration): Attribute | undefined {
 
 /** Returns the named argument of a step, unless it is unset or is a literal `false` or `null`. */
 function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): Attribute | undefined {
-  const found = settings?.body.items.find(
-    (item): item is Attribute => item.kind === "attribute" && item.name === name,
-  );
+  const found = findAttribute(settings?.body, name);
   if (found?.expression.kind === "keyword" && found.expression.value !== true) return undefined;
   return found;
 }
@@ -163,9 +161,7 @@ function encodeLink(
 
 /** Returns the value of a setting if it is a literal string, null if it is unset, and undefined otherwise. */
 function readLiteralSetting({ settings }: StepDeclaration, name: string): string | null | undefined {
-  const found = settings?.body.items.find(
-    (item): item is Attribute => item.kind === "attribute" && item.name === name,
-  );
+  const found = findAttribute(settings?.body, name);
   return found === undefined ? null : literalString(found.expression);
 }
 

@@ -4,7 +4,7 @@
  * The lists are built at compile time because the provider receives only one step at a time. A step is left out if it
  * refers to values that are not available to the step that receives the list.
  */
-import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { bindLaterStepEach, keyVariable, valueVariable } from "./later-step-each.ts";
@@ -46,8 +46,7 @@ const hasRemovalLists = ({ kind }: StepDeclaration): boolean =>
   kind?.schema.attributes.removed_later !== undefined;
 
 const findArgument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
-  settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
-    ?.expression;
+  findAttribute(settings?.body, name)?.expression;
 
 /**
  * Builds the list of package names that a step removes on the same host. Returns undefined if the step removes no

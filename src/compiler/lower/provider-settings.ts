@@ -6,7 +6,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
-import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { Configuration } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildAt } from "./syntax-builder.ts";
@@ -57,9 +57,9 @@ export function withProviderSettings(
   report: DiagnosticCallback,
 ): readonly Block[] {
   if (settings.length === 0) return providers;
-  const main = providers.find((block) => !findAttribute(block, "alias"));
+  const main = providers.find((block) => !findAttribute(block.body, "alias"));
   if (main === undefined) return [...providers, buildProviderBlock(...settings)];
-  for (const own of settings.flatMap(({ name }) => findAttribute(main, name) ?? [])) {
+  for (const own of settings.flatMap(({ name }) => findAttribute(main?.body, name) ?? [])) {
     report(
       errorDiagnostic(
         "circuit-logins-conflict",
@@ -80,6 +80,3 @@ export function buildProviderBlock(...items: readonly Attribute[]): Block {
   const { file, start, end } = block;
   return { ...block, labels: [{ value: "conn3x", quoted: true, file, start, end }] };
 }
-
-const findAttribute = ({ body }: Block, name: string): Attribute | undefined =>
-  body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);

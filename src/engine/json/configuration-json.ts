@@ -13,7 +13,7 @@ import {
 import { providerSchema } from "../../core/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createScope } from "../../lang/eval/scope.ts";
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
@@ -60,8 +60,8 @@ function providerJson(
 }
 
 function getAlias({ body }: Block): string | undefined {
-  const alias = body.items.find((item) => item.kind === "attribute" && item.name === "alias");
-  if (alias?.kind !== "attribute") return undefined;
+  const alias = findAttribute(body, "alias");
+  if (alias === undefined) return undefined;
   const { value } = evaluate(alias.expression, createScope({}));
   return typeof value.data === "string" ? value.data : undefined;
 }

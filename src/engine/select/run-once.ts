@@ -5,7 +5,7 @@
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import type { Attribute } from "../../lang/hcl/syntax-tree.ts";
+import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { isEntries } from "../../values/nested-values.ts";
 import { stringValue } from "../../values/value.ts";
@@ -80,9 +80,7 @@ function findOtherEnabledHost(
   { circuits }: LoadedConfiguration,
   scopes: ScopeFactory,
 ): string | undefined {
-  const when = body.items.find(
-    (item): item is Attribute => item.kind === "attribute" && item.name === "when",
-  );
+  const when = findAttribute(body, "when");
   const outermost = circuits.get(origin!.circuit)?.module;
   const local = outermost?.configuration.locals.get(hostsLocalName(circuitNames(origin!.circuit)[1]));
   if (when === undefined || local === undefined || origin!.ownKeys) return undefined;

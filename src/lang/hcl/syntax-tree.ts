@@ -301,3 +301,7 @@ export const invalidExpressionAt = ({ file, start, end }: SourceRange): Expressi
 /** Checks whether an expression is the placeholder that {@link invalidExpressionAt} creates after an error. */
 export const isInvalidExpression = (expression: Expression): boolean =>
   expression.kind === "variable" && expression.name === invalidExpressionRoot;
+
+/** Returns the first attribute of a body with the given name, or undefined if there is no such attribute or no body. */
+export const findAttribute = (body: HclBody | undefined, name: string): Attribute | undefined =>
+  body?.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);

@@ -7,7 +7,13 @@ import type { CustomCondition } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
-import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import {
+  type Attribute,
+  type Block,
+  type Expression,
+  findAttribute,
+  type HclBody,
+} from "../../../lang/hcl/syntax-tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { literalPath } from "../names/traversal.ts";
@@ -69,9 +75,7 @@ export function readLifecycle(
  */
 function withCondition(lifecycle: Lifecycle, block: Block, report: DiagnosticCallback): Lifecycle {
   const [condition, message] = ["condition", "error_message"].map(
-    (name) =>
-      block.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
-        ?.expression,
+    (name) => findAttribute(block.body, name)?.expression,
   );
   const list = { precondition: "preconditions", postcondition: "postconditions" } as const;
   if (block.type !== "precondition" && block.type !== "postcondition") {
