@@ -14,15 +14,13 @@ import type { EmitOptions } from "./emit-options.ts";
  * the directory does not need that file.
  */
 export function getOverrideSource(configuration: Configuration): string | undefined {
-  const declaresSource = findProviderRequirement(configuration)?.source !== undefined;
-  if (declaresSource && configuration.providerSettings.length === 0) return undefined;
+  const requirement = findProviderRequirement(configuration);
+  if (requirement?.source !== undefined && configuration.providerSettings.length === 0) return undefined;
   if (listCircuitFiles(configuration).length > 0) return overrideSources.circuits;
   const blocks = configuration.sources.flatMap(({ body }) =>
     body.items.filter((item): item is Block => item.kind === "block"),
   );
-  return blocks.some(usesConn3xProvider) || findProviderRequirement(configuration) !== undefined
-    ? overrideSources.plain
-    : undefined;
+  return blocks.some(usesConn3xProvider) || requirement !== undefined ? overrideSources.plain : undefined;
 }
 
 /** Returns the source for the generated `required_providers` block, or undefined if the module has its own entry. */

@@ -20,8 +20,8 @@ export const providerSource = "registry.opentofu.org/conn3x/conn3x";
 /** The `conn3x` entry that the user wrote in `required_providers`. */
 export interface ProviderRequirement {
   readonly entry: Attribute;
-  /** The arguments of the entry. The legacy form `conn3x = "~> 1.0"` has only `version`. */
-  readonly settings: ReadonlyMap<string, Expression>;
+  /** The expression of the `source` argument. The legacy form `conn3x = "~> 1.0"` has none. */
+  readonly sourceExpression: Expression | undefined;
   /** The source address as written, or undefined if the entry has no literal `source`. */
   readonly source: string | undefined;
 }
@@ -38,13 +38,9 @@ export function findProviderRequirement({
   const entry = entries.findLast(({ file }) => isOverride(file.name)) ?? entries[0];
   if (entry === undefined) return undefined;
   const { expression } = entry;
-  const settings = new Map(
-    expression.kind === "object"
-      ? expression.items.map(({ key, value }) => [literalKey(key) ?? "", value] as const)
-      : [["version", expression] as const],
-  );
-  const source = settings.get("source");
-  return { entry, settings, source: source && literalString(source) };
+  const items = expression.kind === "object" ? expression.items : [];
+  const sourceExpression = items.findLast(({ key }) => literalKey(key) === "source")?.value;
+  return { entry, sourceExpression, source: sourceExpression && literalString(sourceExpression) };
 }
 
 const findBlocks = ({ items }: HclBody, ...types: readonly string[]): readonly Block[] =>
@@ -79,8 +75,8 @@ export function checkProviderRequirements(root: Configuration): readonly Diagnos
   const requirements = listRequirements(root);
   const first = requirements.find(({ source }) => source !== undefined);
   const expected = first?.source ?? providerSource;
-  return requirements.flatMap(({ entry, settings, source }) => {
-    const range = settings.get("source") ?? entry.nameRange;
+  return requirements.flatMap(({ entry, sourceExpression, source }) => {
+    const range = sourceExpression ?? entry.nameRange;
     const fix = `Set source = "${expected}".`;
     if (source === undefined) {
       // The generated override file cannot supply the source. It would replace the whole entry, so OpenTofu would
