@@ -30,10 +30,8 @@ export const isJsonSource = (name: string): boolean => name.endsWith(".json");
  */
 export function selectSourceNames(names: Iterable<string>): readonly string[] {
   const all = [...names].filter((name) => getSourceType(name) !== undefined);
-  const present = new Set(all);
-  return all
-    .filter((name) => !present.has(name.replace(/\.tf(\.json)?$/, ".tofu$1")) || !/\.tf(\.json)?$/.test(name))
-    .sort();
+  const shadowed = new Set(all.map(getShadowedName));
+  return all.filter((name) => !shadowed.has(name)).sort();
 }
 
 /** Returns the name of the `.tf` file that OpenTofu skips because of a `.tofu` file, or undefined for any other file. */
