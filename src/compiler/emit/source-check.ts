@@ -6,10 +6,11 @@
  * off during an apply, so that a saved plan is not interrupted halfway. A local value cannot have an error message,
  * so the check passes its message to `tobool`, which fails and quotes it.
  */
-import { createHash } from "node:crypto";
+
 import { basename } from "node:path";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { escapeQuoted } from "../../lang/hcl/print/quote.ts";
+import { checksum } from "../outputs/generated-file-header.ts";
 import { isJsonSource } from "../source/configuration-files.ts";
 
 /** The local value that checks one compiled file. */
@@ -71,9 +72,7 @@ function buildSourceCheck(source: SourceFile, sourceDirectory: string): SourceCh
  * to NFC. Line endings are converted, because Git may check a file out with either kind.
  */
 const computeChecksum = ({ text, bytesBefore }: SourceFile): string =>
-  createHash("sha256")
-    .update(`${bytesBefore > 0 ? "\ufeff" : ""}${text}`.normalize("NFC").replaceAll("\r\n", "\n"))
-    .digest("hex");
+  checksum(`${bytesBefore > 0 ? "\ufeff" : ""}${text}`.normalize("NFC"));
 
 const toIdentifier = (text: string): string =>
   text.replace(/[^\w-]/gu, (character) => `-${character.codePointAt(0)!.toString(16)}-`);

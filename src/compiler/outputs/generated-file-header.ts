@@ -85,7 +85,8 @@ function readJsonHeader(text: string): GeneratedFileHeader | undefined {
   }
 }
 
-const checksum = (text: string): string =>
+/** Returns the SHA-256 hash of a text in hexadecimal. CRLF and LF line endings give the same result. */
+export const checksum = (text: string): string =>
   createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
 
 /** Converts CRLF line endings to LF. */
