@@ -113,6 +113,12 @@ export function getPath(value: Value, path: Path): Value | undefined {
   return at;
 }
 
+/** Returns the string at `path`, or undefined if it is missing, null, unknown or of another type. */
+export function getStringAt(value: Value | undefined, path: Path): string | undefined {
+  const data = value && getPath(value, path)?.data;
+  return typeof data === "string" ? data : undefined;
+}
+
 /**
  * Looks up one attribute, key or index in a value, like {@link getPath} with a single segment. Attribute names and map
  * keys are interchangeable.

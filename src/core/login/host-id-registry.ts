@@ -3,7 +3,7 @@
  * plans that destroy separately and without a configuration, after it has planned the objects on the new machine.
  */
 
-import { getPath } from "../../values/nested-values.ts";
+import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 
@@ -13,7 +13,7 @@ export class HostIdRegistry {
 
   /** Records the `host_id` of a planned object, if it is set and known. */
   record(type: string, planned: Value): void {
-    const id = getString(planned, "ssh", "host_id");
+    const id = getStringAt(planned, at("ssh", "host_id"));
     if (id === undefined) return;
     const key = getHostKey(type, planned);
     this.#ids.set(key, (this.#ids.get(key) ?? new Set<string>()).add(id));
@@ -21,16 +21,11 @@ export class HostIdRegistry {
 
   /** Checks whether the host of a stored object has been planned, but only with another `host_id`. */
   isReplaced(type: string, stored: Value): boolean {
-    const id = getString(stored, "ssh", "host_id");
+    const id = getStringAt(stored, at("ssh", "host_id"));
     return id !== undefined && this.#ids.get(getHostKey(type, stored))?.has(id) === false;
   }
 }
 
 /** A circuit names the host in `login`. For other resources, the object's own ID is the only link to its replacement. */
 const getHostKey = (type: string, object: Value): string =>
-  getString(object, "ssh", "login") ?? `${type} ${getString(object, "id")}`;
-
-function getString(object: Value, ...path: [string, ...string[]]): string | undefined {
-  const value = getPath(object, at(...path))?.data;
-  return typeof value === "string" ? value : undefined;
-}
+  getStringAt(object, at("ssh", "login")) ?? `${type} ${getStringAt(object, at("id"))}`;

@@ -4,7 +4,7 @@
  * are still in use.
  */
 
-import { getPath } from "../../values/nested-values.ts";
+import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
@@ -45,12 +45,13 @@ export function createGoneHostRules(
   );
   const isEveryHostListed = [...circuits.values()].every(isPlainObject);
   return {
-    isNamed: (ssh) => named.some((host) => host === getString(ssh, "address") || host === getEndpoint(ssh)),
+    isNamed: (ssh) =>
+      named.some((host) => host === getStringAt(ssh, at("address")) || host === getEndpoint(ssh)),
     isRemoved(ssh) {
-      const login = getString(ssh, "login");
+      const login = getStringAt(ssh, at("login"));
       const { circuit, host } = parseEntryName(login ?? "");
       if (host === undefined || !circuits.has(circuit)) {
-        if (!circuits.has(allCircuitsKey) || addresses.has(getString(ssh, "address"))) return "no";
+        if (!circuits.has(allCircuitsKey) || addresses.has(getStringAt(ssh, at("address")))) return "no";
         return isEveryHostListed ? "yes" : "possibly";
       }
       const hosts = circuits.get(circuit)!;
@@ -58,9 +59,4 @@ export function createGoneHostRules(
       return Object.hasOwn(hosts, host) ? "no" : "yes";
     },
   };
-}
-
-function getString(ssh: Value | undefined, name: string): string | undefined {
-  const value = ssh && getPath(ssh, at(name))?.data;
-  return typeof value === "string" ? value : undefined;
 }
