@@ -29,7 +29,7 @@ import { recordPeer } from "./objects/object-peers.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
-import type { ProviderContext } from "./provider-context.ts";
+import type { ProviderContext, RunProgress } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
@@ -93,6 +93,13 @@ export interface ProviderOptions {
   readonly isApplying?: () => ApplyPhase;
 }
 
+const createRunProgress = (): RunProgress => ({
+  hasRefreshed: false,
+  hostIds: new HostIdRegistry(),
+  hostWarnings: new Set(),
+  corrections: new Map(),
+});
+
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
 export function createProvider({
   sessions,
@@ -135,12 +142,7 @@ export function createProvider({
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
     isApplying,
-    run: {
-      hasRefreshed: false,
-      hostIds: new HostIdRegistry(),
-      hostWarnings: new Set(),
-      corrections: new Map(),
-    },
+    run: createRunProgress(),
     failedSessions: new Set(),
     becomeChecked: new Set(),
   };
@@ -186,10 +188,7 @@ export function createProvider({
     configure(config) {
       secrets.register(providerBlock, config);
       context.configured.now = readProviderSettings(config, process.env);
-      context.run.hasRefreshed = false;
-      context.run.hostIds = new HostIdRegistry();
-      context.run.hostWarnings.clear();
-      context.run.corrections.clear();
+      Object.assign(context.run, createRunProgress());
       return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {

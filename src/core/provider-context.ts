@@ -87,15 +87,17 @@ export interface ProviderContext {
   readonly engine: "embedded" | "attached" | "standalone";
   /** Checks whether an external engine that plans without a refresh is applying. */
   readonly isApplying: () => ApplyPhase;
-  /** The progress of the current plan or apply. */
-  readonly run: {
-    hasRefreshed: boolean;
-    hostIds: HostIdRegistry;
-    /** The code and the login of each failed connection that the refresh has reported. */
-    readonly hostWarnings: Set<string>;
-    /** The corrections of prior states, keyed by the resource type and the prior state. */
-    readonly corrections: Map<string, PriorCorrection>;
-  };
+  readonly run: RunProgress;
+}
+
+/** The progress of the current plan or apply, which starts when the provider is configured. */
+export interface RunProgress {
+  hasRefreshed: boolean;
+  readonly hostIds: HostIdRegistry;
+  /** The code and the login of each failed connection that the refresh has reported. */
+  readonly hostWarnings: Set<string>;
+  /** The corrections of prior states, keyed by the resource type and the prior state. */
+  readonly corrections: Map<string, PriorCorrection>;
 }
 
 /**
