@@ -16,10 +16,10 @@ export const failureResponse = (request: ApplyRequest, diagnostic: Diagnostic): 
 });
 
 /** Returns the response with additional diagnostics in front of its existing ones. */
-export const prependDiagnostics = (
+export const prependDiagnostics = <R extends Pick<ApplyResponse, "diagnostics">>(
   warnings: readonly Diagnostic[],
-  response: ApplyResponse,
-): ApplyResponse =>
+  response: R,
+): R =>
   warnings.length === 0 ? response : { ...response, diagnostics: [...warnings, ...response.diagnostics] };
 
 /** Returns the response for a successful delete. */

@@ -1,11 +1,10 @@
 /** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { compareHostIds } from "../../host/login/index.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { applyResource } from "../apply/apply-resource.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
+import { getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -35,7 +34,7 @@ async function planOnConfiguredMachine(
       return planResource(context, abandon(context, request, "host_replaced"));
     const warning = await findGoneHost(context, login ?? getSshBlock(prior));
     if (warning === undefined) return planResource(context, request);
-    return withDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
+    return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
   }
   if (compareHostIds(getSshBlock(prior), getSshBlock(config)) === "different")
     return planResource(context, abandon(context, request, "host_replaced"));
@@ -52,7 +51,7 @@ async function planOnConfiguredMachine(
     }),
     ...(isMissing && { isMissing }),
   });
-  return withDiagnostics(
+  return prependDiagnostics(
     unverified && response.decision.action === "none" ? [unverified] : diagnostics,
     response,
   );
@@ -88,10 +87,5 @@ function abandon(
   const { schema } = kinds.get(request.type)!;
   return { ...request, priorPrivate: updatePrivate(schema, request.priorPrivate, { abandoned }) };
 }
-
-const withDiagnostics = (first: readonly Diagnostic[], response: PlanResponse): PlanResponse => ({
-  ...response,
-  diagnostics: [...first, ...response.diagnostics],
-});
 
 const toKey = (type: string, prior: Value): string => `${type} ${valueKey(prior)}`;
