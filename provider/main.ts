@@ -47,7 +47,7 @@ void runProviderProcess({
         sessions: createSessionPool(),
         problems,
         engine: "standalone",
-        isApplying: () => (phase ??= detectApplyPhase()),
+        getApplyPhase: () => (phase ??= detectApplyPhase()),
       }),
     );
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));

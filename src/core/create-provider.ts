@@ -89,8 +89,8 @@ export interface ProviderOptions {
   readonly seesAllInstances?: boolean;
   /** See {@link ProviderContext.engine}. Defaults to `embedded`. */
   readonly engine?: ProviderContext["engine"];
-  /** See {@link ProviderContext.isApplying}. By default, it returns `no`. */
-  readonly isApplying?: () => ApplyPhase;
+  /** See {@link ProviderContext.getApplyPhase}. By default, it returns `no`. */
+  readonly getApplyPhase?: () => ApplyPhase;
 }
 
 const createRunProgress = (): RunProgress => ({
@@ -111,7 +111,7 @@ export function createProvider({
   sharesOwnership = false,
   seesAllInstances = false,
   engine = "embedded",
-  isApplying = () => "no",
+  getApplyPhase = () => "no",
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
@@ -141,7 +141,7 @@ export function createProvider({
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
-    isApplying,
+    getApplyPhase,
     run: createRunProgress(),
     failedSessions: new Set(),
     becomeChecked: new Set(),

@@ -85,8 +85,8 @@ export interface ProviderContext {
   readonly configured: { now: ProviderSettings };
   /** The caller: the embedded engine, an external engine that Conn3x runs, or an external engine on its own. */
   readonly engine: "embedded" | "attached" | "standalone";
-  /** Checks whether an external engine that plans without a refresh is applying. */
-  readonly isApplying: () => ApplyPhase;
+  /** Returns whether an external engine that plans without a refresh is applying. */
+  readonly getApplyPhase: () => ApplyPhase;
   readonly run: RunProgress;
 }
 

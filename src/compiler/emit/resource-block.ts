@@ -23,12 +23,12 @@ export function resourceBlock(resource: Resource): Block {
   if (forEach !== undefined) items.push(build.attribute("for_each", forEach));
   if (count !== undefined) items.push(build.attribute("count", count));
   items.push(...body.items);
-  if (lifecycle !== undefined) items.push(build.block("lifecycle", inLoginForm(lifecycle, body)));
+  if (lifecycle !== undefined) items.push(build.block("lifecycle", getLifecycleItems(lifecycle, body)));
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }
 
 /** Returns the items of a `lifecycle` block. `ignore_changes` must name the login as the resource's body does. */
-function inLoginForm(lifecycle: HclBody, body: HclBody): HclBody["items"] {
+function getLifecycleItems(lifecycle: HclBody, body: HclBody): HclBody["items"] {
   if (!body.items.some((item) => item.kind === "attribute" && item.name === sshSettingsName))
     return lifecycle.items;
   const rename = (node: Expression) =>

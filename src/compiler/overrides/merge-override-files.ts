@@ -86,7 +86,7 @@ function applyBlock(
   const isFound = updateFirst(
     files,
     (base) => getIdentity(base) === identity,
-    (base) => concealSecrets(mergeBlock(base, block, report), [base, block]),
+    (base) => maskSensitiveValues(mergeBlock(base, block, report), [base, block]),
   );
   if (isFound) return [];
   // The default configuration of a provider exists even without a block.
@@ -151,7 +151,7 @@ function removeReplacedSettings(override: Block, files: readonly BodyItem[][]): 
  * Masks the value of a sensitive variable or output in source excerpts. Masking normally depends on a `sensitive`
  * argument in the same block, but an override can put the two in different files.
  */
-function concealSecrets(merged: Block, parts: readonly Block[]): Block {
+function maskSensitiveValues(merged: Block, parts: readonly Block[]): Block {
   const isSecret = merged.body.items.some(
     (item) =>
       item.kind === "attribute" &&

@@ -50,12 +50,12 @@ export async function correctPrior(
     return isNull(read.state) ? { isMissing: true, diagnostics } : { refreshed: read, diagnostics };
   }
   // Only the apply plans without a refresh, apart from `-refresh=false`.
-  if (context.run.hasRefreshed || context.isApplying() === "no") return undefined;
+  if (context.run.hasRefreshed || context.getApplyPhase() === "no") return undefined;
   const failure = await findConnectionFailure(context, session);
   if (failure !== undefined)
     return {
       diagnostics: [],
-      unverified: context.isApplying() === "yes" ? hostError(failure) : hostWarning(failure),
+      unverified: context.getApplyPhase() === "yes" ? hostError(failure) : hostWarning(failure),
     };
   return isAnotherMachine(data.machine, await context.machines.getId(session), false)
     ? { isMissing: true, diagnostics: [machineChangedWarning(session)] }

@@ -1,6 +1,6 @@
 /** @module Applies the provider's `circuit_files` to the login that is stored with an instance. */
 
-import { copyLoginFiles, setSameFiles } from "../../host/login/index.ts";
+import { copyLoginFiles, haveSameFileSettings } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -32,7 +32,7 @@ export function getCurrentLogin(
  * @returns undefined if the paths are the same, or if a later refresh could not find the new paths
  */
 export function withStoredPaths(
-  { configured, run, isApplying }: ProviderContext,
+  { configured, run, getApplyPhase }: ProviderContext,
   kind: Kind,
   { prior, config }: Pick<PlanRequest, "prior" | "config">,
   data: PrivateData,
@@ -41,10 +41,14 @@ export function withStoredPaths(
   const [stored, desired] = [getSshBlock(prior), getSshBlock(config)];
   if (stored === undefined || desired === undefined || valuesEqual(stored, desired)) return undefined;
   // During an apply, the engine only plans instances that already have a change, which includes the new paths.
-  if (!run.hasRefreshed && isApplying() !== "no") return undefined;
+  if (!run.hasRefreshed && getApplyPhase() !== "no") return undefined;
   const entry = configured.now.loginFiles.findEntry(desired, data.loginFiles);
   const needsLogin = kind.role === "step" && !wasSkipped(getFields(prior));
-  if (entry === undefined || (needsLogin && entry !== data.loginFiles) || !setSameFiles(stored, desired))
+  if (
+    entry === undefined ||
+    (needsLogin && entry !== data.loginFiles) ||
+    !haveSameFileSettings(stored, desired)
+  )
     return undefined;
   return setPath(config, at("ssh"), () => copyLoginFiles(stored, desired));
 }

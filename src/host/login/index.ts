@@ -75,7 +75,7 @@ export {
   indexLoginFiles,
   type LoginFiles,
   loginFileSettings,
-  setSameFiles,
+  haveSameFileSettings,
 } from "./login-files.ts";
 export { getHostIdentity } from "./endpoint.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";

@@ -62,7 +62,7 @@ export const copyLoginFiles = (source: Value, target: Value): Value =>
   );
 
 /** Checks whether two `ssh` blocks set the same file settings, regardless of the paths. */
-export const setSameFiles = (first: Value, second: Value): boolean =>
+export const haveSameFileSettings = (first: Value, second: Value): boolean =>
   loginFileSettings.every(
     (name) => (getSetting(first, name) === undefined) === (getSetting(second, name) === undefined),
   );

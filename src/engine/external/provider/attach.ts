@@ -100,7 +100,7 @@ export async function attachProvider(
       lacksSensitivePaths: true,
       sharesOwnership: true,
       engine: "attached",
-      isApplying: () => (appliedPlanFile === undefined ? "no" : "yes"),
+      getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
     const checked = withLocalFileChecks(created, async () => appliedPlanFile);
     const provider = withConflictChecks(checked, held, () => checksConflicts);
