@@ -1,0 +1,41 @@
+/** @module Determines whether an instance has moved to another machine, where it must be created again. */
+
+import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { nullValue } from "../../values/value.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
+import { decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { getSshBlock } from "./apply-response.ts";
+import { isCreate, type StepApplyContext } from "./converge.ts";
+
+/** Checks whether an existing instance may be on a machine that the refresh did not read. */
+export function hasMoved(kind: AnyStepImplementation, request: ApplyRequest): boolean {
+  const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
+  if (isCreate(request)) return false;
+  return (
+    request.isMissing === true ||
+    hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
+  );
+}
+
+/** Checks whether an instance that has moved must be created again, because the machine is new or lacks the object. */
+export function needsRecreation(
+  { kind, request }: StepApplyContext,
+  machine: MachineId | undefined,
+  found: ReadResult<unknown>,
+): boolean {
+  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const hasNewAddress = mayBeClone(getSshBlock(request.prior), getSshBlock(request.planned), data.readAt);
+  if (request.isMissing || isAnotherMachine(data.machine, machine, hasNewAddress)) return true;
+  const applied = plainObject(lastApplied(request.prior, data));
+  return found.state === "present"
+    ? !belongsToInstance(kind, found.facts, applied)
+    : found.state === "absent";
+}
+
+/** Discards the prior state from a request if the instance has moved to another machine. */
+export const dropPriorIfMoved = (request: ApplyRequest, recreate = false): ApplyRequest =>
+  recreate ? { ...request, prior: nullValue(request.prior.type) } : request;
