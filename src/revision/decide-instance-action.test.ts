@@ -460,4 +460,16 @@ describe("actions", () => {
     const revision = (planned.data as ReadonlyMap<string, Value>).get("revision")!;
     expect(isUnknown(revision)).toBe(expected === "replace");
   });
+
+  test.each([
+    ["replace", { name: "nginx", triggers: ["cc"] }],
+    ["update", { name: "apache2", triggers: ["aa"] }],
+  ] as const)("does not report a final run for the action %s on another host", (expected, config) => {
+    const input = { config: value(config), prior, lastApplied: prior, elsewhere: true };
+    const { decision, planned } = decide(action, input);
+    expect(decision.action).toBe(expected);
+    expect(decision.runs).toBeUndefined();
+    const revision = (planned.data as ReadonlyMap<string, Value>).get("revision")!;
+    expect(isUnknown(revision)).toBe(expected === "replace");
+  });
 });

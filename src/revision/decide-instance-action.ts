@@ -282,6 +282,8 @@ function runPlanHook(
   elsewhere = false,
 ): PlanHookResult {
   const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);
+  // A move to another host does not run a handler, and an unknown revision would announce a run.
+  if (elsewhere && kind.role === "action") proposed.set("revision", before.prior!.get("revision")!);
   const diff = new ResourceDiff({ type: kind.type, schema: kind.schema, config, ...before }, proposed);
   kind.plan?.(diff);
   const outcome = diff.outcome();
