@@ -7,7 +7,6 @@
  */
 
 import { hasEndpointChanged } from "../../host/login/index.ts";
-import { HostError, type Session } from "../../host/ssh/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull } from "../../values/value.ts";
@@ -51,7 +50,9 @@ export async function correctPrior(
   }
   // Only the apply plans without a refresh, apart from `-refresh=false`.
   if (context.run.hasRefreshed || context.getApplyPhase() === "no") return undefined;
-  const failure = await findConnectionFailure(context, session);
+  let failure = await context.machines.findConnectionFailure(session);
+  // The lost connection may have been to a machine that has since been replaced.
+  if (failure?.code === "lost") failure = await context.machines.findConnectionFailure(session);
   if (failure !== undefined)
     return {
       diagnostics: [],
@@ -60,19 +61,4 @@ export async function correctPrior(
   return isAnotherMachine(data.machine, await context.machines.getId(session), false)
     ? { isMissing: true, diagnostics: [machineChangedWarning(session)] }
     : undefined;
-}
-
-/** Identifies the machine, and tries a second time if the connection was to a machine that has since been replaced. */
-async function findConnectionFailure(
-  context: ProviderContext,
-  session: Session,
-  mayRetry = true,
-): Promise<HostError | undefined> {
-  try {
-    await context.machines.checkReachable(session);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof HostError)) throw error;
-    return mayRetry && error.code === "lost" ? findConnectionFailure(context, session, false) : error;
-  }
 }

@@ -1,7 +1,6 @@
 /** @module Removes the instances of a host that no longer exists from the state, without destroying their objects. */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { HostError } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 import type { ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -37,19 +36,14 @@ export async function findGoneHost(
   const isRemoved = context.engine === "standalone" && goneHosts.isRemoved(ssh) !== "no";
   const session = isNamed || isRemoved ? findSession(context, ssh) : undefined;
   if (session === undefined) return undefined;
-  try {
-    await context.machines.checkReachable(session);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof HostError)) throw error;
-    if (!isNamed && error.code !== "unreachable") return undefined;
-    const cause = isNamed ? "forget_hosts or CONN3X_FORGET_HOSTS names it" : 'on_host_gone = "forget" is set';
-    return warningDiagnostic(
-      "host-forgotten",
-      "Unreachable host will be removed from the state",
-      `Conn3x cannot connect to ${session.login.host}. Because ${cause}, the objects that this plan destroys will be removed from the state and left on the host.`,
-    );
-  }
+  const failure = await context.machines.findConnectionFailure(session);
+  if (failure === undefined || (!isNamed && failure.code !== "unreachable")) return undefined;
+  const cause = isNamed ? "forget_hosts or CONN3X_FORGET_HOSTS names it" : 'on_host_gone = "forget" is set';
+  return warningDiagnostic(
+    "host-forgotten",
+    "Unreachable host will be removed from the state",
+    `Conn3x cannot connect to ${session.login.host}. Because ${cause}, the objects that this plan destroys will be removed from the state and left on the host.`,
+  );
 }
 
 /** Adds the ways to forget a host to the error of a destroy that could not connect to it. */

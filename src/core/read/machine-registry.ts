@@ -31,6 +31,8 @@ export interface MachineRegistry {
    * @throws HostError if the host is down
    */
   checkReachable(session: Session): Promise<void>;
+  /** Performs the same check as `checkReachable`, but returns the error. Returns undefined if the host is reachable. */
+  findConnectionFailure(session: Session): Promise<HostError | undefined>;
 }
 
 /**
@@ -65,6 +67,11 @@ export function createMachineRegistry(): MachineRegistry {
     return identity;
   };
   const tryGetIdentity = (session: Session) => getIdentity(session).catch(() => undefined);
+  const findConnectionFailure = (session: Session) =>
+    getIdentity(session).then(
+      () => undefined,
+      (error: unknown) => (error instanceof HostError && error.hostDown ? error : undefined),
+    );
   return {
     async register(session) {
       if (registered.has(session) || session.login.transport === "local") return undefined;
@@ -81,12 +88,10 @@ export function createMachineRegistry(): MachineRegistry {
     getId: async (session) => (await tryGetIdentity(session))?.machine,
     forget: (session) => void identities.delete(session),
     async checkReachable(session) {
-      try {
-        await getIdentity(session);
-      } catch (error) {
-        if (error instanceof HostError && error.hostDown) throw error;
-      }
+      const failure = await findConnectionFailure(session);
+      if (failure !== undefined) throw failure;
     },
+    findConnectionFailure,
   };
 }
 
