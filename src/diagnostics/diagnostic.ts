@@ -132,6 +132,12 @@ export function sortByLocation(
 /** The maximum number of hosts that a diagnostic lists by name. Any further hosts are only counted. */
 const maxListedHosts = 20;
 
+/** Adds sentences to a diagnostic's detail, on a new line. */
+export const appendDetail = (diagnostic: Diagnostic, sentences: string): Diagnostic => ({
+  ...diagnostic,
+  detail: `${diagnostic.detail}\n${sentences}`,
+});
+
 /**
  * Appends a list of the other hosts that have the same problem to a diagnostic's detail.
  *

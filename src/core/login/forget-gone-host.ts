@@ -1,6 +1,6 @@
 /** @module Removes the instances of a host that no longer exists from the state, without destroying their objects. */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { appendDetail, type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Value } from "../../values/value.ts";
 import type { ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -49,9 +49,7 @@ export async function findGoneHost(
 /** Adds the ways to forget a host to the error of a destroy that could not connect to it. */
 export function withGoneHostAdvice(response: ApplyResponse): ApplyResponse {
   const advise = (one: Diagnostic): Diagnostic =>
-    one.severity === "error" && connectionCodes.has(one.code)
-      ? { ...one, detail: `${one.detail}\n${goneHostAdvice}` }
-      : one;
+    one.severity === "error" && connectionCodes.has(one.code) ? appendDetail(one, goneHostAdvice) : one;
   return { ...response, diagnostics: response.diagnostics.map(advise) };
 }
 

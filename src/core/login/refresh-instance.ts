@@ -1,15 +1,16 @@
 /** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
-import { isHostLevelDiagnostic, storedStateNote } from "../hosts/host-diagnostics.ts";
+import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { willBeForgotten } from "./forget-gone-host.ts";
+import { toStrictRefreshError } from "./strict-refresh.ts";
 
 /** Refreshes one instance. If the caller has no login for it, the stored login is used with the current file paths. */
 export async function refreshInstance(context: ProviderContext, request: ReadRequest): Promise<ReadResponse> {
@@ -27,15 +28,17 @@ export async function refreshInstance(context: ProviderContext, request: ReadReq
   const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
   const isRepeated =
     !isStrict && !request.isEnding && failed !== undefined && wasReported(context, request, failed);
+  const explain = (diagnostic: Diagnostic): Diagnostic => {
+    if (isStrict) return toStrictRefreshError(diagnostic, mayBeOutdated);
+    return mayBeOutdated ? appendDetail(diagnostic, storedLoginNote) : diagnostic;
+  };
   return {
     ...response,
     ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
     ...(isStored && {
       private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
     }),
-    diagnostics: (isRepeated ? [] : response.diagnostics).map((one) =>
-      isStrict ? asStrictError(one, mayBeOutdated) : mayBeOutdated ? withDetail(one, storedLoginNote) : one,
-    ),
+    diagnostics: isRepeated ? [] : response.diagnostics.map(explain),
   };
 }
 
@@ -66,23 +69,3 @@ function wasReported(
 
 const storedLoginNote =
   "A refresh logs in with the SSH settings of the last apply. If you have changed them, the plan reads the host with the new settings, and the apply stores them.";
-
-const withDetail = (diagnostic: Diagnostic, sentences: string): Diagnostic => ({
-  ...diagnostic,
-  detail: `${diagnostic.detail}\n${sentences}`,
-});
-
-/** Turns the warning about a failed read into an error. Settings that are known only after apply are not a failure. */
-function asStrictError(diagnostic: Diagnostic, usedStoredLogin: boolean): Diagnostic {
-  if (diagnostic.severity === "error" || diagnostic.code === "host-not-yet-known") return diagnostic;
-  const detail = diagnostic.detail.replace(`\n${storedStateNote}`, "");
-  const next = usedStoredLogin
-    ? " A refresh logs in with the SSH settings of the last apply. If you have changed them, apply once without strict refresh."
-    : diagnostic.code === "host-unreachable"
-      ? " If you are replacing or removing this machine, set CONN3X_FORGET_HOSTS to its address, or apply once without strict refresh."
-      : "";
-  return withDetail(
-    { ...diagnostic, severity: "error", detail },
-    `This is an error because strict_refresh or CONN3X_STRICT_REFRESH is set.${next}`,
-  );
-}
