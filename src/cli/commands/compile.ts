@@ -141,9 +141,10 @@ function describeFileAction(
 ): string {
   const path = join(directory, name);
   if (!check) return `${action === "write" ? "Wrote" : "Removed"} ${path}`;
-  return action === "write"
-    ? `${path} is not up to date`
-    : `${path} is obsolete because its circuit file no longer exists`;
+  if (action === "write") return `${path} is not up to date`;
+  return name.includes(".circuit.")
+    ? `${path} is obsolete because its circuit file no longer exists`
+    : `${path} is obsolete because the configuration no longer needs it`;
 }
 
 const describeUpToDate = (count: number): string =>
