@@ -24,6 +24,16 @@ describe("planning outputs", () => {
     expect(planOutputs(same, same)).toEqual({ actions: [], diagnostics: [] });
   });
 
+  it.each([
+    ["accepts a file that Git converted to CRLF", "\r\n", []],
+    ["overwrites a file that lacks the CRLF line endings of a heredoc", "\n", ["write"]],
+  ])("%s", (_, lineEnding, expected) => {
+    const text = generated("a = <<END\r\nb\r\nEND\n");
+    const present = text.replace(/\r?\n/g, lineEnding);
+    const { actions } = planOutputs(files({ "a.circuit.tf": text }), files({ "a.circuit.tf": present }));
+    expect(actions.map(({ action }) => action)).toEqual(expected);
+  });
+
   it("overwrites an outdated generated file", () => {
     const { actions, diagnostics } = planOutputs(
       files({ "main.circuit.tf": generated("b\n") }),

@@ -31,8 +31,9 @@ export function planOutputs(
   const diagnostics: Diagnostic[] = [];
   for (const [name, text] of outputs) {
     const present = existing.get(name);
-    // Git may check out both the source and the generated file with CRLF line endings.
-    if (present !== undefined && normaliseLineEndings(present) === normaliseLineEndings(text)) continue;
+    // Git may check out both the source and the generated file with CRLF line endings. The reverse is not accepted,
+    // because the line endings of a heredoc are part of its value.
+    if (present === text || present === normaliseLineEndings(text).replaceAll("\n", "\r\n")) continue;
     const problem = present === undefined ? undefined : checkOverwritable(name, present);
     if (problem === undefined) actions.push({ action: "write", name, text });
     else diagnostics.push(problem);
