@@ -29,6 +29,7 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
     write("engine.tfrc", `provider_installation {\n  filesystem_mirror {\n    path = "${mirror}"\n  }\n}\n`);
     write(".gitconfig", "[user]\nname = Test\nemail = test@example.com\n");
     write("repository/main.circuit.hcl", listBlocks("hcl")[0]!);
+    write("repository/.gitignore", "*_override.tf");
     write("repository/backend.tf", `terraform {\n  backend "local" {\n    path = "${home}/state"\n  }\n}\n`);
     write(
       "repository/terraform.tfvars",
