@@ -6,10 +6,19 @@ import type { CommandOutcome } from "./workflow-suite.ts";
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");
 
 /** Runs the command in a directory, without a terminal. */
-export function conn3x(directory: string, ...args: readonly string[]): Promise<CommandOutcome> {
+export const conn3x = (directory: string, ...args: readonly string[]): Promise<CommandOutcome> =>
+  conn3xWithEnvironment(directory, args, {});
+
+/** Runs the command like {@link conn3x}, with additional environment variables. */
+export function conn3xWithEnvironment(
+  directory: string,
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Promise<CommandOutcome> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [program, ...args], {
       cwd: directory,
+      env: { ...process.env, ...environment },
       stdio: ["ignore", "pipe", "pipe"],
     });
     let output = "";

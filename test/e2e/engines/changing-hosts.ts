@@ -1,5 +1,3 @@
-/** @module A configuration whose machines and logins change, and a common interface to every way of applying it. */
-import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,6 +7,7 @@ import { expect, onTestFinished } from "vitest";
 import { type Engine, findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import type { LabHost } from "../../support/lab/host.ts";
+import { conn3xWithEnvironment } from "../conn3x.ts";
 
 const dist = join(import.meta.dirname, "../../../dist");
 
@@ -116,21 +115,9 @@ export function createProject({ engine, isPlain, usesModule }: Runner): Project 
   };
 }
 
-function runConn3x(
-  cwd: string,
-  args: readonly string[],
-  environment: NodeJS.ProcessEnv,
-): Promise<RunOutcome> {
-  const child = spawn(process.execPath, [join(dist, "conn3x.cjs"), ...args], {
-    cwd,
-    env: { ...process.env, ...environment },
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
-  return new Promise((resolve) =>
-    child.on("close", (status) => resolve({ status: status ?? 128, output: output.replace(/\s+/g, " ") })),
-  );
+async function runConn3x(...call: Parameters<typeof conn3xWithEnvironment>): Promise<RunOutcome> {
+  const { status, output } = await conn3xWithEnvironment(...call);
+  return { status, output: output.replace(/\s+/g, " ") };
 }
 
 /** Reinstalls a host at the same address. It receives a new machine ID and keeps its host key. */
